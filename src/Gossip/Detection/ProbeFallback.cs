@@ -7,10 +7,12 @@ using Gossip.Scheduling;
 
 namespace Gossip.Detection;
 
-/// <summary>A probe in progress.</summary>
+/// <summary>
+/// The facts about one running SWIM probe of a member: whom this node has pinged, when, and how long it waits for the ack.
+/// </summary>
 /// <param name="Target">The member that is pinged.</param>
 /// <param name="Record">The member's record in the table.</param>
-/// <param name="Started">When the period began.</param>
+/// <param name="Started">When the protocol period of this probe began.</param>
 /// <param name="Sent">When the ping was sent.</param>
 /// <param name="Timeout">How long to wait for the direct answer.</param>
 /// <param name="IsSent">Whether the packet was passed to the network.</param>
@@ -24,10 +26,13 @@ internal readonly record struct ProbeAttempt(
 /// </summary>
 internal sealed class ProbeFallback(NodeContext node, Pinger pinger, ProbeResults results, AddressWatch addressWatch)
 {
-    /// <summary>Finds another way for packets to members that get no datagrams.</summary>
+    /// <summary>Sends packets over a stream connection instead, to members that UDP datagrams do not reach.</summary>
     public PacketDetours? Detours { get; init; }
 
-    /// <summary>Tries both ways, at most until the period ends.</summary>
+    /// <summary>
+    /// Asks other members to ping the target, and at the same time pings it over a stream. It waits for an answer at most until the
+    /// probe's protocol period ends.
+    /// </summary>
     public async Task<FallbackResult> ProbeAsync(ProbeAttempt attempt, PendingProbe probe, CancellationToken cancellationToken)
     {
         Member target = attempt.Target;
@@ -59,7 +64,10 @@ internal sealed class ProbeFallback(NodeContext node, Pinger pinger, ProbeResult
         return new FallbackResult(isAcknowledged, stream, isSilent && results.RanLate(node.Time.GetElapsedTime(due)), expectedNacks);
     }
 
-    /// <summary>Sends the packets for a member another way, because it has answered only over a stream. Warns if there is none.</summary>
+    /// <summary>
+    /// Starts to send this member's packets over a stream connection, because it has answered a probe only over a stream, and so UDP
+    /// seems blocked. Logs a warning if that is not possible.
+    /// </summary>
     public void AvoidPackets(Member target)
     {
         addressWatch.Look(target.ListedEndPoint, results.GetsNoPackets);
@@ -70,8 +78,9 @@ internal sealed class ProbeFallback(NodeContext node, Pinger pinger, ProbeResult
     }
 
     /// <summary>
-    /// Waits for an ack as long as a fixed timeout would, then until all relays have sent a nack. A node that receives all nacks did not
-    /// miss the ack because it is slow or badly connected itself. The stream gets twice as long as a packet, since it takes two round
+    /// Waits for an ack after the indirect pings, and returns whether one came. It waits at least as long as a fixed probe timeout would,
+    /// and then gives up before the period ends if all relays have sent a nack: a node that receives all nacks did not miss the ack
+    /// because it is slow or badly connected itself. The ping over a stream gets twice as long as a packet, since it takes two round
     /// trips.
     /// </summary>
     private async ValueTask<bool> WaitForAnswersAsync(PendingProbe probe, int relays, bool overStream, TimeSpan timeout, TimeSpan rest)
@@ -86,7 +95,8 @@ internal sealed class ProbeFallback(NodeContext node, Pinger pinger, ProbeResult
     private static TimeSpan AtMost(TimeSpan most, TimeSpan time) => time < most ? time : most;
 
     /// <summary>
-    /// Pings over a stream. A failure may end the wait for the ack early; a success does not, since the ack may still come.
+    /// Pings the member over a stream, and tells the pending probe if that fails. A failure may end the wait for the UDP ack early; a
+    /// success does not, since the ack may still come.
     /// </summary>
     private async Task<StreamAnswer> PingOverStreamAsync(Member target, PendingProbe probe, TimeSpan timeout, CancellationToken ending)
     {

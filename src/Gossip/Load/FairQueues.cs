@@ -3,18 +3,21 @@ using Gossip.Diagnostics;
 namespace Gossip.Load;
 
 /// <summary>
-/// Decides which work starts next while the <see cref="WorkBudget"/> is short. Each kind has a queue, and the queues take turns, so
-/// none starves.
+/// Decides which waiting work starts next while the node's token bucket for optional work, <see cref="WorkBudget"/>, has too few
+/// tokens. Each kind of work has a queue, and the queues are served round-robin, so none starves.
 /// </summary>
 internal sealed class FairQueues(WorkBudget budget)
 {
-    /// <summary>The queues that have requests, in the order of their turns.</summary>
+    /// <summary>The queue of waiting requests for each kind of work that has any, in round-robin order: the first is served next.</summary>
     private readonly OrderedDictionary<WorkKind, Queue<WorkRequest>> _queues = [];
 
-    /// <summary>The number of requests that wait. Any thread may read it.</summary>
+    /// <summary>The number of requests that wait for tokens, in all queues together. Any thread may read it.</summary>
     public int Count { get; private set; }
 
-    /// <summary>Spends the tokens for some work, unless it has to wait. No work overtakes the queues.</summary>
+    /// <summary>
+    /// Takes the tokens for a piece of work, and returns whether it may start now. It may not if tokens are lacking, or if any other work
+    /// is already waiting.
+    /// </summary>
     public bool TryStart(int cost) => Count == 0 && budget.TrySpend(cost);
 
     public void Add(WorkKind kind, WorkRequest request)
@@ -29,7 +32,10 @@ internal sealed class FairQueues(WorkBudget budget)
         Count++;
     }
 
-    /// <summary>Answers the requests that the budget allows, and those that have become needless.</summary>
+    /// <summary>
+    /// Lets waiting requests start, one kind of work after the other, until the tokens run out. A request whose work is no longer needed
+    /// is told not to start, and costs nothing.
+    /// </summary>
     /// <returns>When to call it again; <see langword="null"/> if no request is left.</returns>
     public long? Serve()
     {
@@ -59,7 +65,9 @@ internal sealed class FairQueues(WorkBudget budget)
     }
 }
 
-/// <summary>Work that waits for the budget.</summary>
+/// <summary>
+/// A piece of optional work, such as a ping to a suspect, that waits in a queue until the node's rate limit lets it start.
+/// </summary>
 /// <param name="IsNeeded">Asked when its turn has come. Work that has become needless costs nothing.</param>
 /// <param name="Answer">Called once, with whether to start.</param>
 internal readonly record struct WorkRequest(Func<bool> IsNeeded, Action<bool> Answer);

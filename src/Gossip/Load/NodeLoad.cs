@@ -5,20 +5,23 @@ using Gossip.Scheduling;
 namespace Gossip.Load;
 
 /// <summary>
-/// Reports this node's load as <see cref="LoadStates"/> (protocol section 10). The other parts tell it how late their waits have ended,
-/// and ask it before they do optional work.
+/// Works out which conditions of load hold at this node, such as late timers or a join storm (protocol section 10). Other parts of the
+/// node tell it how late their timers have fired, and ask it before they do optional work.
 /// </summary>
 internal sealed class NodeLoad(GossipOptions options, MemberTable table, JoinStorm storm)
 {
     /// <summary>
-    /// In probe intervals: how long lateness counts. A node that is short of processor time is often on time for a whole probe, so its
-    /// health score recovers long before its machine does.
+    /// For how many probe intervals a node counts as late after one of its timers has fired late. A node that is short of processor time
+    /// is often on time for a whole probe, so its Lifeguard health score recovers long before its machine does.
     /// </summary>
     private const int IntervalsLate = 30;
 
     private long _lateUntil = long.MinValue;
 
-    /// <summary>Limits the work that is delayed instead of left out.</summary>
+    /// <summary>
+    /// The token bucket that limits the rate of this node's optional work, such as extra pings and push/pulls. Under load, that work is
+    /// delayed instead of left out.
+    /// </summary>
     public WorkBudget Budget { get; } = new(options, table);
 
     public LoadStates States
@@ -55,14 +58,20 @@ internal sealed class NodeLoad(GossipOptions options, MemberTable table, JoinSto
 
     private TimeProvider Time => options.TimeProvider;
 
-    /// <summary>Returns whether the <see cref="LoadTable"/> asks for a response now.</summary>
+    /// <summary>
+    /// Returns whether the node must now shed work in the given way, because all the conditions of load hold that the
+    /// <see cref="LoadTable"/> lists for it.
+    /// </summary>
     public bool Requires(LoadResponse response)
     {
         LoadStates needed = LoadTable.StatesFor(response);
         return (States & needed) == needed;
     }
 
-    /// <summary>Notes how long after its time a wait of the prober has ended.</summary>
+    /// <summary>
+    /// Records how late a timer of this node, such as the prober's, has fired. More than half a probe timeout is a sign of
+    /// overload: the rate of optional work is reduced, and the node counts as <see cref="LoadStates.Late"/> for a while.
+    /// </summary>
     public void NoteLateness(TimeSpan lateness)
     {
         options.Strand.AssertCurrent();
@@ -74,8 +83,8 @@ internal sealed class NodeLoad(GossipOptions options, MemberTable table, JoinSto
     }
 
     /// <summary>
-    /// Notes the end of a wait on the thread pool. The work of a large cluster can keep the pool busy, which the prober's timers do not
-    /// show.
+    /// Records that a delay on the thread pool, which should have ended at <paramref name="due"/>, has ended now. In a large cluster, a
+    /// late end is a sign of overload: its work can keep the pool busy, which the prober's timers do not show.
     /// </summary>
     public void NoteWait(long due)
     {

@@ -2,7 +2,10 @@ using Gossip.Diagnostics;
 
 namespace Gossip.Load;
 
-/// <summary>Holds the budget for the next piece of work of a loop that must not wait for it, because it has other duties.</summary>
+/// <summary>
+/// Gets the tokens of the node's rate limit for a loop's next piece of optional work, without blocking the loop, which has other duties.
+/// If tokens are lacking, the request is queued, and the loop is woken when it is granted.
+/// </summary>
 /// <param name="queue">Grants the permit.</param>
 /// <param name="kind">The kind of the work.</param>
 /// <param name="wake">Wakes the loop when the permit comes after a wait.</param>
@@ -17,10 +20,13 @@ internal sealed class WorkPermit(WorkQueue queue, WorkKind kind, Action wake)
         Held,
     }
 
-    /// <summary>Whether the permit has been requested, and has not come yet.</summary>
+    /// <summary>Whether the request for tokens is still waiting in the queue, so that the loop may not start its work yet.</summary>
     public bool IsAwaited => _stage == Stage.Requested;
 
-    /// <summary>Returns whether the loop holds the permit, and requests it otherwise. It keeps it until <see cref="Use"/>.</summary>
+    /// <summary>
+    /// Returns whether the tokens for the next piece of work have been granted, and requests them if that has not been done yet.
+    /// Once granted, they stay reserved until <see cref="Use"/>.
+    /// </summary>
     public bool TryHold()
     {
         if (_stage != Stage.None)

@@ -5,8 +5,9 @@ using Gossip.Scheduling;
 namespace Gossip.Load;
 
 /// <summary>
-/// Lets work wait for the <see cref="WorkBudget"/>, in the order of its <see cref="FairQueues"/>. Callers limit the number of their
-/// requests, and start their timeouts only after the wait. Only for the node's loops.
+/// Makes optional work, such as extra pings and push/pulls, wait until the node's token bucket, <see cref="WorkBudget"/>, can pay
+/// for it. The kinds of work take turns. Callers limit the number of their requests, and start their timeouts only after the wait.
+/// Only the node's own loops may use it, since it has no lock.
 /// </summary>
 internal sealed class WorkQueue(NodeContext node, NodeLoad load)
 {
@@ -34,7 +35,10 @@ internal sealed class WorkQueue(NodeContext node, NodeLoad load)
         }
     }
 
-    /// <summary>Waits until some work may start. That is immediately while the budget lasts.</summary>
+    /// <summary>
+    /// Waits until the node's rate limit lets a piece of work of this kind start, and takes its tokens. It returns at once if there are
+    /// enough tokens and no other work is waiting.
+    /// </summary>
     /// <returns>Whether to start it; <see langword="false"/> if it is no longer needed, or the token is cancelled.</returns>
     public async ValueTask<bool> WaitAsync(WorkKind kind, Func<bool> isNeeded, CancellationToken cancellationToken)
     {
@@ -61,14 +65,20 @@ internal sealed class WorkQueue(NodeContext node, NodeLoad load)
         return _queues.TryStart(Budget.CostOf(kind));
     }
 
-    /// <summary>Like <see cref="TryStart"/>, for a check that cannot wait.</summary>
+    /// <summary>
+    /// Takes the token for checking one member with a ping, and returns whether that was possible now. It is for a check that cannot
+    /// wait, so nothing is queued if tokens are lacking or other work is waiting.
+    /// </summary>
     public bool TryStartCheck()
     {
         node.Strand.AssertCurrent();
         return _queues.TryStart(WorkBudget.CostOfCheck);
     }
 
-    /// <summary>Queues work that could not start.</summary>
+    /// <summary>
+    /// Queues work that could not get its tokens at once, and counts it in the metric of delayed work. The request is called back when
+    /// its turn has come.
+    /// </summary>
     public void Delay(WorkKind kind, WorkRequest request)
     {
         node.Strand.AssertCurrent();

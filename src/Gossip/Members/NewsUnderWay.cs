@@ -4,26 +4,41 @@ using Gossip.Wire;
 namespace Gossip.Members;
 
 /// <summary>
-/// The members in which this node's view may differ from another's although no news is lost: those whose news it has just pushed, and those
-/// whose news it has refused. A comparison leaves them out (protocol section 10). Any thread may use it.
+/// Remembers the members about which this node may disagree with another although no membership update is lost: those whose updates it
+/// has just pushed to its neighbours, and so are still spreading, and those whose updates it has refused. A comparison of the two member
+/// lists leaves them out, to avoid a needless fetch (protocol section 10). Any thread may use it.
 /// </summary>
 internal sealed class NewsUnderWay(GossipOptions options)
 {
-    /// <summary>The time between the pushes of a busy node. With four neighbours, that is 90 packets a second.</summary>
+    /// <summary>
+    /// The time between two pushes of membership updates to the neighbours, at a node that has many to send. With four neighbours, that
+    /// is 90 packets a second.
+    /// </summary>
     public static readonly TimeSpan PushInterval = TimeSpan.FromMilliseconds(45);
 
-    /// <summary>The pushes that news may wait for on its way through a busy cluster.</summary>
+    /// <summary>
+    /// How many push intervals a membership update is assumed to wait in total, at the nodes that relay it through a busy cluster. It
+    /// goes into the estimate of how long an update takes to reach all members.
+    /// </summary>
     private const int PushesOnTheWay = 4;
 
-    /// <summary>In probe intervals: how long a refusal counts.</summary>
+    /// <summary>
+    /// For how many probe intervals a member is left out of comparisons of member lists, after this node has refused an update about it.
+    /// </summary>
     private const int IntervalsRefused = 60;
 
-    /// <summary>In probe timeouts: how long a fetch makes news count for longer.</summary>
+    /// <summary>
+    /// For how many probe timeouts one fetch from another node prolongs the time that pushed updates are taken to be still
+    /// spreading. See <see cref="AddFetch"/>.
+    /// </summary>
     private const int TimeoutsPerFetch = 20;
 
     private const int MostFetches = 7;
 
-    /// <summary>The maximum number of members of each kind. More would leave little to compare.</summary>
+    /// <summary>
+    /// The maximum number of pushed updates that are remembered, and separately of refused ones. Their members are left out of
+    /// comparisons of member lists, so more would leave little to compare.
+    /// </summary>
     private const int MostMembers = MemberMask.Bits;
 
     private readonly Lock _gate = new();
@@ -31,10 +46,10 @@ internal sealed class NewsUnderWay(GossipOptions options)
     private readonly OrderedDictionary<string, long> _refused = new(StringComparer.Ordinal);
     private readonly Pace _fetches = new(options.TimeProvider, TimeoutsPerFetch * options.ProbeTimeout, MostFetches);
 
-    /// <summary>The time in which pushed news normally reaches all members: 0.3 s on a local network.</summary>
+    /// <summary>The time in which a pushed membership update normally reaches all members: 0.3 s on a local network.</summary>
     public TimeSpan TravelTime => (PushesOnTheWay * PushInterval) + (options.ProbeTimeout / 4);
 
-    /// <summary>Whether this node has just pushed news.</summary>
+    /// <summary>Whether this node has pushed a membership update so recently that it may not have reached all members yet.</summary>
     public bool IsFlowing
     {
         get
@@ -49,7 +64,10 @@ internal sealed class NewsUnderWay(GossipOptions options)
 
     private TimeProvider Time => options.TimeProvider;
 
-    /// <summary>Notes that news of a member is pushed.</summary>
+    /// <summary>
+    /// Records that an update about this member is being pushed to the neighbours. Comparisons of member lists leave the member out while
+    /// the update spreads.
+    /// </summary>
     public void Add(string name)
     {
         lock (_gate)
@@ -60,7 +78,10 @@ internal sealed class NewsUnderWay(GossipOptions options)
         }
     }
 
-    /// <summary>Notes that news of a member was not believed.</summary>
+    /// <summary>
+    /// Records that this node has refused an update about this member. Other nodes may have accepted it, so comparisons of member lists
+    /// leave the member out for a while.
+    /// </summary>
     public void AddRefused(string name)
     {
         lock (_gate)
@@ -72,8 +93,9 @@ internal sealed class NewsUnderWay(GossipOptions options)
     }
 
     /// <summary>
-    /// Notes a fetch while news flows. Where news is slower than <see cref="TravelTime"/>, each comparison would lead to one. So each fetch
-    /// makes news count for longer, until they become rare.
+    /// Records that this node fetches from another although its own pushed updates are still spreading. Each such fetch makes
+    /// pushed updates count as spreading for longer, until the fetches become rare. Otherwise, where updates are slower than
+    /// <see cref="TravelTime"/>, each comparison of member lists would lead to a fetch.
     /// </summary>
     public void AddFetch()
     {
@@ -83,7 +105,10 @@ internal sealed class NewsUnderWay(GossipOptions options)
         }
     }
 
-    /// <summary>Adds the members to a mask.</summary>
+    /// <summary>
+    /// Adds the members whose updates were recently pushed or refused to the mask of members that a comparison of two member lists leaves
+    /// out.
+    /// </summary>
     public void Mark(MemberMask mask)
     {
         lock (_gate)
@@ -96,7 +121,10 @@ internal sealed class NewsUnderWay(GossipOptions options)
         }
     }
 
-    /// <summary>Whether this node has refused news, and has no other reason to leave members out.</summary>
+    /// <summary>
+    /// Returns whether this node has recently refused a membership update, and none that it has pushed is still spreading. Then only
+    /// refusals keep members out of a comparison of member lists.
+    /// </summary>
     public bool HasOnlyRefused()
     {
         lock (_gate)

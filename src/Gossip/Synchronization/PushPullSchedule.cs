@@ -4,25 +4,31 @@ using Gossip.Scheduling;
 namespace Gossip.Synchronization;
 
 /// <summary>
-/// Decides when a push/pull is due. A periodic one comes after each <see cref="GossipOptions.PushPullInterval"/>, less often in a large
-/// cluster. An extra one comes when a partner is requested, or while another node has this node's name. Times are timestamps.
+/// Decides when the next push/pull, an exchange of the whole state with one member, is due. A periodic one comes after each
+/// <see cref="GossipOptions.PushPullInterval"/>, less often in a large cluster. An extra one comes when an exchange with a certain
+/// member is requested, or while another node uses this node's name. Times are timestamps.
 /// </summary>
 internal sealed class PushPullSchedule
 {
     /// <summary>
-    /// Extra exchanges follow each other at most this many times faster: after a second, with the 30 s of a local network.
+    /// The push/pull interval divided by this is the shortest time from the end of one push/pull to an extra one. That is a second, with
+    /// the 30 s of a local network.
     /// </summary>
     private const int ExtrasPerInterval = 30;
 
     /// <summary>
-    /// The most exchanges in a row that claim this node's name. If one node replaces the other, the old one is soon gone.
+    /// The most push/pulls in a row with which this node tells the cluster that its name is its own, while another node uses that name
+    /// too. If one node replaces the other, the old one is soon gone.
     /// </summary>
     private const int MostClaims = 120;
 
     private readonly GossipOptions _options;
     private readonly long _started;
 
-    /// <summary>The part of an interval before the first periodic exchange, until that has happened.</summary>
+    /// <summary>
+    /// The random fraction of the interval that passes between the node's start and its first periodic push/pull; <see langword="null"/>
+    /// once that has happened.
+    /// </summary>
     private double? _firstShare;
     private long _nextPeriodic;
     private long _earliestExtra;
@@ -41,10 +47,12 @@ internal sealed class PushPullSchedule
         _earliestExtra = started;
     }
 
-    /// <summary>When the next periodic exchange is due. Unlike an extra one, it never waits for the budget.</summary>
+    /// <summary>
+    /// When the next periodic push/pull is due. Unlike an extra one, it never waits for the rate limit on the node's optional work.
+    /// </summary>
     public long NextPeriodic => _nextPeriodic;
 
-    /// <summary>Returns when the next exchange is due.</summary>
+    /// <summary>Returns when the next push/pull is due: the periodic one, or an earlier extra one if that is wanted.</summary>
     /// <param name="claimsName">Whether this node wants to tell the others that the name is its own.</param>
     public long NextDue(bool claimsName)
     {
@@ -53,10 +61,12 @@ internal sealed class PushPullSchedule
         return wantsExtra ? Math.Min(_nextPeriodic, _earliestExtra) : _nextPeriodic;
     }
 
-    /// <summary>Asks for an extra exchange with a member, in place of an earlier request that still waits.</summary>
+    /// <summary>Asks for an extra push/pull with this member. It replaces an earlier request that still waits.</summary>
     public void Request(NodeAddress partner) => _requested = partner;
 
-    /// <summary>Returns the partner of the exchange that is due; <see langword="null"/> if any member will do.</summary>
+    /// <summary>
+    /// Returns and clears the member with which an extra push/pull was requested; <see langword="null"/> if any member will do.
+    /// </summary>
     public NodeAddress? TakeRequested()
     {
         NodeAddress? partner = _requested;
@@ -64,7 +74,10 @@ internal sealed class PushPullSchedule
         return partner;
     }
 
-    /// <summary>Fits the first periodic exchange to the size of the cluster. The node was alone when its time was drawn.</summary>
+    /// <summary>
+    /// Recalculates the time of the first periodic push/pull for the present number of members, because the interval grows with the
+    /// cluster. The node was alone when that time was drawn.
+    /// </summary>
     public void Resize(int members)
     {
         if (_firstShare is { } share && _options.Rules.RepairViews)
@@ -73,7 +86,10 @@ internal sealed class PushPullSchedule
         }
     }
 
-    /// <summary>Notes the end of an exchange, whether or not it has succeeded. An extra one does not move the periodic one.</summary>
+    /// <summary>
+    /// Records that a push/pull has ended, successfully or not, and sets the earliest time of the next extra one. The next periodic one
+    /// is rescheduled only if this was the periodic one.
+    /// </summary>
     public void Exchanged(long began, long ended, int members, bool hasNamesake)
     {
         _claims = hasNamesake ? _claims + 1 : 0;

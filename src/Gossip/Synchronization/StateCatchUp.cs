@@ -6,17 +6,26 @@ using Gossip.Scheduling;
 
 namespace Gossip.Synchronization;
 
-/// <summary>Exchanges the application's state after this node has missed broadcasts.</summary>
+/// <summary>
+/// Starts a push/pull after this node has missed broadcasts of the application. The other member's application state then makes up for
+/// the lost messages.
+/// </summary>
 internal sealed class StateCatchUp(NodeContext node, PushPullExchange exchange, WorkQueue work, Errands errands)
 {
-    /// <summary>An application that reads no messages misses them all the time, and its state may be large.</summary>
+    /// <summary>
+    /// Limits the rate of these push/pulls: two together, and then one in ten probe timeouts. An application that reads no messages
+    /// misses broadcasts all the time, and its state may be large.
+    /// </summary>
     private readonly Pace _pace = new(node.Time, 10 * node.Options.ProbeTimeout, burst: 2);
     private readonly Random _random = node.NewRandom();
     private readonly Lock _gate = new();
     private IPEndPoint? _source;
     private bool _isRunning;
 
-    /// <summary>Plans an exchange, if possible with the member that had the broadcast. Any thread may call it.</summary>
+    /// <summary>
+    /// Schedules a push/pull, if possible with the member that had the missed broadcast. It does nothing if the application exchanges no
+    /// state. Any thread may call it.
+    /// </summary>
     public void Request(IPEndPoint source)
     {
         lock (_gate)

@@ -3,8 +3,9 @@ using Gossip.Scheduling;
 namespace Gossip.Views;
 
 /// <summary>
-/// The channel of the loop that repairs the view. It holds one node to ask: a later request replaces an earlier one, because any node
-/// whose view differs will do. A node that offers a new batch comes first.
+/// Carries requests to the loop that repairs this node's view, its list of members. It holds only one node to ask for missed updates: a
+/// later request replaces an earlier one, because any node whose view differs will do. A node that has sent a notice of a new batch of
+/// membership updates takes precedence.
 /// </summary>
 internal sealed class RepairMailbox(StrandGuard strand = default)
 {
@@ -12,8 +13,11 @@ internal sealed class RepairMailbox(StrandGuard strand = default)
 
     private readonly Signal _filled = new();
 
-    /// <summary>The latest batches that this node has fetched or offered. Each is offered by several neighbours.</summary>
-    private readonly Queue<uint> _batches = [];
+    /// <summary>
+    /// The digests that identify the latest batches of membership updates that this node has fetched or announced. Several neighbours
+    /// send a notice of each batch, and the repeated notices are ignored.
+    /// </summary>
+    private readonly Queue<uint> _knownUpdateBatches = [];
 
     private (NodeAddress Partner, uint? Batch)? _next;
 
@@ -21,11 +25,15 @@ internal sealed class RepairMailbox(StrandGuard strand = default)
 
     public bool HasBatch => _next?.Batch is not null;
 
-    /// <summary>Posts a node to ask, and the batch that it offers, if any.</summary>
+    /// <summary>
+    /// Requests that this node compares its member list with that of <paramref name="partner"/>, or fetches the batch of membership
+    /// updates that the partner has announced, if its digest is given. A comparison does not replace a waiting batch, and a batch that
+    /// this node already has is ignored.
+    /// </summary>
     public void Ask(NodeAddress partner, uint? batch = null)
     {
         strand.AssertCurrent();
-        bool comesFirst = batch is { } offered ? !_batches.Contains(offered) : _next?.Batch is null;
+        bool comesFirst = batch is { } announced ? !_knownUpdateBatches.Contains(announced) : _next?.Batch is null;
         if (comesFirst)
         {
             _next = (partner, batch);
@@ -33,7 +41,9 @@ internal sealed class RepairMailbox(StrandGuard strand = default)
         }
     }
 
-    /// <summary>Posts a node whose view is not known to differ. It replaces no other request.</summary>
+    /// <summary>
+    /// Requests a comparison of member lists with a node whose list is not known to differ, but only if no other request is waiting.
+    /// </summary>
     public void Suggest(NodeAddress partner)
     {
         if (_next is null)
@@ -42,10 +52,13 @@ internal sealed class RepairMailbox(StrandGuard strand = default)
         }
     }
 
-    /// <summary>Makes the loop look whether a batch is to be offered.</summary>
+    /// <summary>
+    /// Wakes the loop that repairs the member list, without a request. It then checks whether it is time to serve a waiting request, or
+    /// to send its neighbours the notice of a batch of membership updates.
+    /// </summary>
     public void Wake() => _filled.Set();
 
-    /// <summary>Waits until something has been posted since the last wait.</summary>
+    /// <summary>Waits until a request has been posted, or the loop has been woken, since the last wait.</summary>
     public ValueTask WaitAsync(CancellationToken cancellationToken) => _filled.WaitAsync(cancellationToken);
 
     public (NodeAddress Partner, uint? Batch)? Take()
@@ -56,7 +69,10 @@ internal sealed class RepairMailbox(StrandGuard strand = default)
         return next;
     }
 
-    /// <summary>Ignores the offers of a batch that this node has.</summary>
+    /// <summary>
+    /// Records that this node has the batch of membership updates with this digest. A waiting request to fetch it is dropped, and later
+    /// notices of it are ignored.
+    /// </summary>
     public void Ignore(uint batch)
     {
         strand.AssertCurrent();
@@ -65,10 +81,10 @@ internal sealed class RepairMailbox(StrandGuard strand = default)
             _next = null;
         }
 
-        _batches.Enqueue(batch);
-        if (_batches.Count > MostRemembered)
+        _knownUpdateBatches.Enqueue(batch);
+        if (_knownUpdateBatches.Count > MostRemembered)
         {
-            _batches.Dequeue();
+            _knownUpdateBatches.Dequeue();
         }
     }
 }

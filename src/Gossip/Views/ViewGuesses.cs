@@ -3,35 +3,48 @@ using Gossip.Scheduling;
 namespace Gossip.Views;
 
 /// <summary>
-/// Guesses whether the view of a node differs that cannot say so: memberlist, and versions before 0.5, send no digest. The only repair is
-/// an exchange of the whole state, so the guesses are paced (protocol section 10).
+/// Decides when to make a full push/pull with a node that sends no digest of its member list: memberlist, and versions before 0.5.
+/// Whether its list differs can only be guessed from recent changes. The push/pull is the only way to repair such a view, and is
+/// expensive, so its rate is limited (protocol section 10).
 /// </summary>
 internal sealed class ViewGuesses(GossipOptions options)
 {
-    /// <summary>In this many probe intervals, every member is almost certain to probe or be probed.</summary>
+    /// <summary>
+    /// For how many probe intervals after a change of membership the nodes that send no digest are assumed to have a different member
+    /// list. In this time, every member is almost certain to probe or be probed.
+    /// </summary>
     private const int IntervalsUnsettled = 5;
 
-    /// <summary>The number of streams that may follow each other on a guess.</summary>
+    /// <summary>
+    /// How many push/pulls or fetches may start without a wait, when this node only guesses that the other's member list differs.
+    /// </summary>
     private const int Burst = 10;
 
     /// <summary>
-    /// In stream timeouts: the time for each further such stream. On a local network, that is the interval of push/pulls.
+    /// Once the burst is used up, one more push/pull or fetch on a guessed difference of member lists is allowed in this many stream
+    /// timeouts. On a local network, that is the interval of periodic push/pulls.
     /// </summary>
     private const int TimeoutsPerGuess = 3;
 
     private readonly Pace _streams = new(options.TimeProvider, TimeoutsPerGuess * options.StreamTimeout, Burst);
 
-    /// <summary>The nodes with which the whole state has been exchanged since the latest change. That state can have megabytes.</summary>
+    /// <summary>
+    /// The nodes with which a full push/pull has been made since the latest change of membership. They get no second one, because the
+    /// state can have megabytes.
+    /// </summary>
     private readonly HashSet<NodeAddress> _settled = [];
 
     private long _unsettledUntil = long.MinValue;
 
-    /// <summary>Whether the view of a node that sends no digest probably differs.</summary>
+    /// <summary>Whether membership has changed so recently that a node that sends no digest probably has a different member list.</summary>
     public bool IsUnsettled => Time.GetTimestamp() < _unsettledUntil;
 
     private TimeProvider Time => options.TimeProvider;
 
-    /// <summary>Notes a change that gossip alone is likely to leave unknown to some nodes.</summary>
+    /// <summary>
+    /// Records a change of membership that gossip alone is likely to leave unknown to some nodes. For the next few probe intervals, every
+    /// node that sends no digest is assumed to need a full push/pull.
+    /// </summary>
     public void Unsettle()
     {
         options.Strand.AssertCurrent();
@@ -39,20 +52,27 @@ internal sealed class ViewGuesses(GossipOptions options)
         _settled.Clear();
     }
 
-    /// <summary>Whether to exchange the whole state with a node that sends no digest.</summary>
+    /// <summary>
+    /// Returns whether to make a full push/pull with a node that sends no digest: membership has changed recently, and none has been made
+    /// with that node since.
+    /// </summary>
     public bool NeedsExchange(NodeAddress partner) => IsUnsettled && !_settled.Contains(partner);
 
     /// <summary>
-    /// Counts a stream to a node that cannot tell whether news is lost: one without a digest, or one of 0.5 while news flows.
+    /// Takes a token from the rate limit for push/pulls and fetches that rest on a mere guess that the member lists differ. That is the
+    /// case with a node that sends no digest, and with one of version 0.5 while updates are still spreading.
     /// </summary>
-    /// <returns>Whether to open it.</returns>
+    /// <returns>Whether the push/pull or fetch may start.</returns>
     public bool TryGuess()
     {
         options.Strand.AssertCurrent();
         return _streams.TryTake();
     }
 
-    /// <summary>Notes an exchange of the whole state during which this node's view has not changed.</summary>
+    /// <summary>
+    /// Records a full push/pull with this node that has not changed the local member list. The two lists are taken to agree, so no
+    /// further one is made with it on a guess until the next change of membership.
+    /// </summary>
     public void Settle(NodeAddress partner)
     {
         options.Strand.AssertCurrent();

@@ -29,7 +29,7 @@ public sealed class OverloadTests
     }
 
     [Test]
-    public void An_overloaded_newcomer_stops_waiting_when_its_seed_collects_no_batch()
+    public void An_overloaded_newcomer_stops_waiting_when_its_seed_has_no_update_batch()
     {
         using VirtualCluster cluster = StartAcquainted(40);
         VirtualNode newcomer = cluster.AddNode("overloaded-newcomer");

@@ -112,7 +112,7 @@ public sealed class WorkBudgetTests
     }
 
     [Test]
-    public void Without_the_rule_for_late_nodes_the_budget_stays_whole()
+    public void Without_the_rule_for_late_nodes_the_budget_never_shrinks()
     {
         WorkBudget budget = NodeLoadTests.NewLoad(_time, members: 100, ProtocolRules.Memberlist).Budget;
 

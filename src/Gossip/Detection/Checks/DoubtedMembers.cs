@@ -7,25 +7,35 @@ using Gossip.Scheduling;
 namespace Gossip.Detection.Checks;
 
 /// <summary>
-/// Asks the members that this node has not heard of since a long pause of its own, and suspects those that are silent. In a large cluster,
-/// it asks only those for which other nodes cannot vouch: after a common pause, every node would ask every member.
+/// After a long pause of this node's own process, pings the members that it has not heard of since, which may have died meanwhile, and
+/// suspects those that are silent. In a large cluster, it pings only those that other nodes cannot confirm as alive: after a common
+/// pause, every node would otherwise ping every member.
 /// </summary>
 internal sealed class DoubtedMembers(
     NodeContext node, LongPause pause, Pinger pinger, MembershipMailbox mailbox, WorkQueue work, Errands errands)
 {
-    /// <summary>Enough for all members of a small cluster.</summary>
+    /// <summary>
+    /// The maximum number of members that are pinged concurrently after a long pause of this node, to see whether they are still alive.
+    /// It is enough for all members of a small cluster.
+    /// </summary>
     private const int MostAskedTogether = 32;
 
     private readonly HashSet<string> _underWay = new(StringComparer.Ordinal);
 
     public int Count => pause.HasDoubts ? node.Table.Snapshot.Count(pause.IsInDoubt) : 0;
 
-    /// <summary>Whether to fetch the members that another node has heard of, before any is asked.</summary>
+    /// <summary>
+    /// Whether this node should fetch another node's members first, instead of pinging each member that it has not heard of since its own
+    /// long pause. That is so in a large cluster, while there are such members.
+    /// </summary>
     public bool NeedsFetch => IsLargeCluster && pause.HasDoubts;
 
     private bool IsLargeCluster => ClusterScale.IsLarge(node.Table.LiveCount);
 
-    /// <summary>Asks some of the members after a comparison of views, unless other nodes can still remove the doubts.</summary>
+    /// <summary>
+    /// After a comparison of member lists, starts to ping some of the members that this node has still not heard of since its own long
+    /// pause. In a large cluster, it does not while comparisons with other nodes may still confirm them.
+    /// </summary>
     /// <param name="before">The <see cref="Count"/> before the comparison.</param>
     /// <param name="viewsAgree">Whether the other node lists them too. If it has not vouched for them, it has the same doubts.</param>
     public void AskRemaining(int before, bool viewsAgree)

@@ -9,17 +9,24 @@ using Gossip.Wire;
 namespace Gossip.Detection.Checks;
 
 /// <summary>
-/// Keeps dead members from coming back out of an old table. If news comes of a member that has failed and is forgotten, the member
-/// itself is asked. It joins if it answers. Otherwise the node that lists it is told. The membership loop does not wait for the result.
+/// Keeps dead members from coming back out of another node's outdated member list. If an update names a member that has failed and been
+/// removed here, the member itself is pinged, and is listed again only if it answers. Otherwise the node that still lists it is sent a
+/// suspicion. The membership loop does not wait for the result.
 /// </summary>
 internal sealed class ReturnCheck(
     NodeContext node, MembershipMailbox mailbox, JoinStorm storm, Pinger pinger, WorkQueue work, Errands errands)
 {
-    /// <summary>One check for each name and address. Only absent members are checked.</summary>
+    /// <summary>
+    /// The running checks of whether a removed member is really back, at most one for each name and address. Only members that are absent
+    /// from this node's list are checked.
+    /// </summary>
     private readonly Dictionary<NodeAddress, Check> _open = [];
     private readonly Signal _ended = new();
 
-    /// <summary>Starts to check a member. If it answers, a <see cref="MembershipCommand.Return"/> is posted.</summary>
+    /// <summary>
+    /// Starts to ping, in the background, a member that has failed and been removed here, but that an update lists again. If it
+    /// answers, a <see cref="MembershipCommand.Return"/> is posted, which adds it to the members again.
+    /// </summary>
     public void Start(in AliveNews news, in NewsOrigin origin)
     {
         node.Strand.AssertCurrent();
@@ -52,8 +59,8 @@ internal sealed class ReturnCheck(
     }
 
     /// <summary>
-    /// Waits until the members of a state have joined or stayed silent, as far as they are being checked. Checks that the budget delays
-    /// beyond the time of a stream go on afterwards.
+    /// Waits until every member of a received list that is being pinged, to see whether it is really back, has been added again or has
+    /// stayed silent. The wait ends after about a stream timeout; checks that the rate limit delays for longer go on afterwards.
     /// </summary>
     public async Task WaitAsync(List<RemoteMember> state, CancellationToken cancellationToken)
     {

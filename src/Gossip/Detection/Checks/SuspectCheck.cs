@@ -7,24 +7,32 @@ using Gossip.Scheduling;
 namespace Gossip.Detection.Checks;
 
 /// <summary>
-/// Asks suspects for their refutation. Gossip can miss this node, and memberlist never repeats a refutation: it ignores an accusation that it has
-/// answered before. But its state still has the refutation, so a suspect that answers a ping is asked for its state (protocol section 10).
+/// Pings suspects, and fetches the refutation from one that answers but stays suspect here. Gossip can miss this node, and memberlist
+/// never repeats a refutation: it ignores an accusation that it has answered before. But the suspect's own member record still has the
+/// refutation, so it is asked for its state (protocol section 10).
 /// </summary>
 internal sealed class SuspectCheck(NodeContext node, Pinger pinger, WorkQueue work, Errands errands)
 {
     private static readonly TimeSpan s_shortestRound = TimeSpan.FromMilliseconds(1);
 
-    /// <summary>All suspects share one timer, because a partition brings hundreds.</summary>
+    /// <summary>
+    /// The suspects that are to be pinged, in the order of their turns. They all share one timer, because a network partition brings
+    /// hundreds.
+    /// </summary>
     private readonly SuspectQueue _queue = new(node.Time, name => Find(node, name)?.Suspicion);
     private bool _isRunning;
 
-    /// <summary>Gets the state of a member and applies what the member says of itself. Returns whether it answered.</summary>
+    /// <summary>
+    /// The callback that fetches a suspect's member list over a stream, and applies only the suspect's own record, which may refute the
+    /// suspicion. It returns whether the suspect answered.
+    /// </summary>
     public Func<NodeAddress, CancellationToken, Task<bool>>? AskStateAsync { get; set; }
 
     private long Now => node.Time.GetTimestamp();
 
     /// <summary>
-    /// Asks a member regularly for as long as it is suspect. This never delays the verdict. Called again whenever its timeout changes.
+    /// Has a member pinged regularly for as long as it is suspect, to get its refutation. This never delays declaring it dead. It is
+    /// called again whenever the timeout of the suspicion changes.
     /// </summary>
     public void Schedule(string name, Suspicion suspicion)
     {
@@ -65,7 +73,10 @@ internal sealed class SuspectCheck(NodeContext node, Pinger pinger, WorkQueue wo
         }
     }
 
-    /// <summary>The suspect is chosen only when the budget allows a ping, because a more urgent one may come during the wait.</summary>
+    /// <summary>
+    /// Starts to ping the most urgent suspect that is due. The suspect is chosen only now that the rate limit allows a ping, because a
+    /// more urgent one may have come during the wait.
+    /// </summary>
     private void AskNext()
     {
         node.Strand.AssertCurrent();

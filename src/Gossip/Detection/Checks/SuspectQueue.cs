@@ -4,9 +4,9 @@ using Gossip.Scheduling;
 namespace Gossip.Detection.Checks;
 
 /// <summary>
-/// Decides which suspect is pinged next. Each is due once in a round, but a partition brings more of them than the work budget can ping
-/// in that time. Then those that were silent least often go first, and among them the one whose verdict is nearest. This type has no
-/// clock: its user passes timestamps.
+/// Decides which suspect is pinged next, to get its refutation. Each is due at a fixed interval, its round, but a network partition
+/// brings more suspects than the node's rate limit lets it ping in that time. Then those that were silent least often go first, and among
+/// them the one that will be declared dead soonest. This type has no clock: its user passes timestamps.
 /// </summary>
 /// <param name="time">Only for calculating with timestamps.</param>
 /// <param name="suspicionOf">Returns the present suspicion of a member, if there is one.</param>
@@ -14,16 +14,21 @@ internal sealed class SuspectQueue(TimeProvider time, Func<string, Suspicion?> s
 {
     private readonly Dictionary<string, Suspect> _all = new(StringComparer.Ordinal);
 
-    /// <summary>The suspects whose round is not over, in the order in which it began.</summary>
+    /// <summary>The suspects that are not yet due for their next ping, in the order in which they began to wait.</summary>
     private readonly Queue<Suspect> _resting = [];
 
-    /// <summary>The suspects whose round is over, the most urgent first.</summary>
+    /// <summary>
+    /// The suspects that are due for a ping, the most urgent first: fewest unanswered pings, then earliest end of the suspicion.
+    /// </summary>
     private readonly SortedSet<Suspect> _due = new(Comparer<Suspect>.Create(CompareUrgency));
 
-    /// <summary>When the next suspect is due; <see langword="null"/> if there is none.</summary>
+    /// <summary>The timestamp at which the next suspect is due for a ping; <see langword="null"/> if there is no suspect.</summary>
     public long? NextDue => _due.Count > 0 ? _due.Min!.Due : _resting.FirstOrDefault()?.Due;
 
-    /// <summary>Adds a suspect, which is first due after a round. For a known one, only the time of its verdict changes.</summary>
+    /// <summary>
+    /// Adds a suspect, whose first ping is due after the interval <paramref name="round"/>. For one that is already queued, it only
+    /// updates <paramref name="verdict"/>, the time at which it will be declared dead.
+    /// </summary>
     public void Add(string name, TimeSpan round, long verdict, long now)
     {
         if (!_all.TryGetValue(name, out Suspect? suspect))
@@ -42,7 +47,9 @@ internal sealed class SuspectQueue(TimeProvider time, Func<string, Suspicion?> s
         }
     }
 
-    /// <summary>Returns the suspect to ping next, if one is due. Members that are suspect no longer leave the queue here.</summary>
+    /// <summary>
+    /// Returns the most urgent suspect that is due for a ping, if any. On the way, it drops members that are no longer suspect.
+    /// </summary>
     public Suspect? FindNext(long now)
     {
         while (_resting.TryPeek(out Suspect? first) && first.Due <= now)
@@ -72,7 +79,10 @@ internal sealed class SuspectQueue(TimeProvider time, Func<string, Suspicion?> s
         return null;
     }
 
-    /// <summary>Notes that the suspect from <see cref="FindNext"/> is being asked. It is not asked twice about one suspicion.</summary>
+    /// <summary>
+    /// Records that the suspect from <see cref="FindNext"/> is being pinged and asked for its refutation. It is not asked again
+    /// about the same suspicion, unless this attempt is reported as unanswered.
+    /// </summary>
     public void NoteQuestion(Suspect suspect, Suspicion suspicion, long now)
     {
         _due.Remove(suspect);
@@ -80,7 +90,10 @@ internal sealed class SuspectQueue(TimeProvider time, Func<string, Suspicion?> s
         Rest(suspect, now);
     }
 
-    /// <summary>Notes that a suspect has not sent its state, so that it is asked again.</summary>
+    /// <summary>
+    /// Records that a suspect has not answered the ping or the request for its state. It will be asked again, but after the suspects that
+    /// were silent less often.
+    /// </summary>
     public void NoteSilence(Suspect suspect, Suspicion suspicion)
     {
         if (suspect.Asked != suspicion)
@@ -110,22 +123,29 @@ internal sealed class SuspectQueue(TimeProvider time, Func<string, Suspicion?> s
     }
 }
 
-/// <summary>A member in the <see cref="SuspectQueue"/>. Only the queue changes it.</summary>
+/// <summary>
+/// A suspected member's entry in the <see cref="SuspectQueue"/>, with the schedule for pinging it. Only the queue changes it.
+/// </summary>
 internal sealed class Suspect(string name, TimeSpan round)
 {
     public string Name => name;
 
-    /// <summary>The time between two pings, while the budget lasts.</summary>
+    /// <summary>The interval between two pings to this suspect, as long as the node's rate limit does not delay them.</summary>
     public TimeSpan Round => round;
 
     public long Due { get; set; }
 
-    /// <summary>When its suspicion expires.</summary>
+    /// <summary>The timestamp at which the suspicion expires, and the member is declared dead unless it has refuted.</summary>
     public long Verdict { get; set; }
 
-    /// <summary>The suspicion about which the member is being asked, or has sent its state.</summary>
+    /// <summary>
+    /// The suspicion for which this member is being asked for a refutation, or has already answered with its state. It is not asked again
+    /// while that suspicion lasts. <see langword="null"/> if it has yet to be asked, or did not answer.
+    /// </summary>
     public Suspicion? Asked { get; set; }
 
-    /// <summary>How often it was asked in vain.</summary>
+    /// <summary>
+    /// How many times this suspect was pinged without then sending its state. Suspects with a lower count are pinged first.
+    /// </summary>
     public int Silences { get; set; }
 }

@@ -3,47 +3,64 @@ using Gossip.Members;
 namespace Gossip.Load.JoinStorms;
 
 /// <summary>
-/// The one owner of the <see cref="JoinStormRule"/>. Other parts report what has happened, and read what follows from it. Only for the
-/// node's loops.
+/// Tracks whether this node is in a join storm: members arrive (join, return or move) too fast to be gossiped one by one, so their
+/// updates are withheld, and other nodes fetch them as one batch. Other parts of the node report events here, and read the
+/// resulting state. It gives the <see cref="JoinStormRule"/> its clock. Only the node's own loops may use it.
 /// </summary>
 /// <param name="options">The settings of the node.</param>
 /// <param name="table">Its members.</param>
-/// <param name="offerPlanned">Wakes the loop that offers batches.</param>
-internal sealed class JoinStorm(GossipOptions options, MemberTable table, Action offerPlanned)
+/// <param name="batchNoticePlanned">Wakes the loop that sends the neighbours a notice when a batch of updates is ready.</param>
+internal sealed class JoinStorm(GossipOptions options, MemberTable table, Action batchNoticePlanned)
 {
-    /// <summary>An overloaded node handles a wave so slowly that it would not notice the storm. A few arrivals are still none.</summary>
+    /// <summary>
+    /// At an overloaded node, each joining member counts as this many in the detection of a join storm. Such a node handles a wave of
+    /// joins so slowly that it would not notice the storm. A few joins still make no storm.
+    /// </summary>
     private const int WeightWhenOverloaded = 8;
 
-    /// <summary>For a late node, a queued accusation costs as much as this many arrivals.</summary>
+    /// <summary>
+    /// At a node whose timers are late, each suspect or dead message in the gossip queue counts as this many joining members in the
+    /// detection of a join storm, because it costs as much.
+    /// </summary>
     private const int ArrivalsPerAccusation = 4;
 
     private readonly JoinStormRule _rule = new(options);
 
-    /// <summary>Whether an arrival has been withheld since the latest fetch began.</summary>
+    /// <summary>
+    /// Whether the update of a joining member has been held back for a batch, instead of being gossiped, since this node's latest fetch
+    /// of missed updates began.
+    /// </summary>
     private bool _hasWithheld;
 
     public StormState State => _rule.StateAt(Now, Step);
 
     /// <summary>
-    /// The unit of all waits. It grows with the cost of a batch: on a local network, from 0.1 s for 100 members to 1 s for 1,000 and more.
+    /// The unit of time for all waits in a join storm and between comparisons of member lists. It grows with the cluster, as the cost of
+    /// a batch of updates does: on a local network, from 0.1 s for 100 members to 1 s for 1,000 and more.
     /// </summary>
     public TimeSpan Step => options.StreamTimeout / 10 * Math.Clamp(table.LiveCount, 100, 1000) / 1000;
 
     /// <inheritdoc cref="JoinStormRule.Seed"/>
     public Member? Seed => _rule.Seed;
 
-    /// <summary>When this node has to offer a batch; <see langword="null"/> if it has nothing to offer.</summary>
+    /// <summary>
+    /// When this node has to notify its neighbours that they can fetch the batch of joins that it has collected; <see langword="null"/>
+    /// if it is collecting none.
+    /// </summary>
     public long? OfferDue => _rule.OfferDue(Step);
 
     /// <summary>
-    /// When a storm last brought a member; <see langword="null"/> if there has been none. While this node waits for its seed, more are on
-    /// their way, so that is now.
+    /// The timestamp at which a member last joined, returned or moved as part of a join storm; <see langword="null"/> if there has been
+    /// no storm. While this node waits for its seed to announce it, more members are on their way, so it is the present time.
     /// </summary>
     public long? LastArrival => Seed is not null && _rule.LastArrival is not null ? Now : _rule.LastArrival;
 
     private long Now => options.TimeProvider.GetTimestamp();
 
-    /// <summary>Notes a member that joins, returns or moves.</summary>
+    /// <summary>
+    /// Counts a member that joins, returns or moves towards a join storm, and decides whether its update is held back for a batch instead
+    /// of being gossiped.
+    /// </summary>
     /// <param name="together">The number of such members in the state that has brought it.</param>
     /// <param name="isOverloaded">Whether the load requires <see cref="LoadResponse.CountArrivalsMore"/>.</param>
     /// <returns>Whether its update is left to a batch.</returns>
@@ -54,20 +71,30 @@ internal sealed class JoinStorm(GossipOptions options, MemberTable table, Action
         return isWithheld;
     }
 
-    /// <summary>Notes a claim to a name. Members that restart together are a storm before the first of them has moved.</summary>
+    /// <summary>
+    /// Counts it towards a join storm that a member's name is claimed from a new address, before the claim is verified. So members that
+    /// restart together are a storm before the first of their moves is accepted.
+    /// </summary>
     /// <param name="open">The number of claims that are being verified already.</param>
     public void NoteClaim(int open) => Count(open, weight: 1);
 
-    /// <summary>Notes an accusation that is a burden to this node.</summary>
+    /// <summary>
+    /// Counts a suspect or dead message towards a join storm, as if a member had joined. It is called only in a large cluster, at a node
+    /// whose timers are late, where such messages are a burden too.
+    /// </summary>
     /// <param name="queued">The number of accusations that wait to be gossiped.</param>
     public void NoteAccusation(int queued) => Count(ArrivalsPerAccusation * queued, weight: 1);
 
-    /// <summary>Notes a join between this node and another. The members that it brings are new to this node's whole cluster.</summary>
+    /// <summary>
+    /// Records a push/pull for a join between this node and another, and how long it took. The members that it brings are new to this
+    /// node's whole cluster, so in a join storm this node becomes responsible for announcing them as a batch.
+    /// </summary>
     public void NoteJoin(TimeSpan duration) => Collect(duration);
 
     /// <summary>
-    /// Notes that a forgotten member has answered, and is listed again. The exchange that brought it has ended by then, so it could not
-    /// offer the member. Only the fetch of a batch waits for such members.
+    /// Records that a member which had failed and been forgotten has answered a ping, and is listed again. If it came with many others in
+    /// a join storm, this node schedules the notice of a new batch of updates, because the exchange that brought the member has ended
+    /// without it. The fetch of a batch waits for such members, so none is scheduled during one.
     /// </summary>
     /// <param name="together">The number of arrivals in the state that has brought it.</param>
     public void NoteReturn(int together)
@@ -78,7 +105,10 @@ internal sealed class JoinStorm(GossipOptions options, MemberTable table, Action
         }
     }
 
-    /// <summary>Notes that this node has offered all arrivals so far.</summary>
+    /// <summary>
+    /// Records that this node notifies its neighbours of a batch with all the joins that it has held back so far. No further notice is
+    /// due until more members join.
+    /// </summary>
     public void NoteOffer()
     {
         options.Strand.AssertCurrent();
@@ -100,14 +130,20 @@ internal sealed class JoinStorm(GossipOptions options, MemberTable table, Action
         return _hasWithheld;
     }
 
-    /// <summary>Notes that this node has joined a large cluster through a seed, which announces it.</summary>
+    /// <summary>
+    /// Records that this node has joined a large cluster through this seed, and leaves it to the seed to announce it. Until that wait
+    /// ends, it behaves as in a join storm: it gossips no joins, and compares no member lists.
+    /// </summary>
     public void NoteSeed(Member seed)
     {
         options.Strand.AssertCurrent();
         _rule.BeginSeedWait(seed);
     }
 
-    /// <summary>Notes that this node's view is that of a batch, or that its seed collects no longer.</summary>
+    /// <summary>
+    /// Ends this node's wait for its seed to announce it: its member list now equals that of an announced batch of joins, or the seed is
+    /// no longer collecting one.
+    /// </summary>
     public void NoteSeedDone()
     {
         options.Strand.AssertCurrent();
@@ -125,6 +161,6 @@ internal sealed class JoinStorm(GossipOptions options, MemberTable table, Action
     {
         options.Strand.AssertCurrent();
         _rule.Collect(Now, Step, joinDuration);
-        offerPlanned();
+        batchNoticePlanned();
     }
 }

@@ -5,54 +5,84 @@ using Gossip.Scheduling;
 namespace Gossip.Load.JoinStorms;
 
 /// <summary>
-/// Decides whether members arrive too fast to be announced one by one, and when they are offered as a batch instead (protocol section
-/// 10). A member arrives when it joins, returns or moves. This type has no I/O and no clock: its owner, <see cref="JoinStorm"/>, passes
-/// the timestamp and the present <see cref="JoinStorm.Step"/>.
+/// Decides whether members arrive (join, return or move) too fast to be gossiped one by one, which is a join storm, and when this
+/// node notifies its neighbours to fetch their updates as one batch instead (protocol section 10). This type has no I/O and no
+/// clock: its owner passes the timestamp, and the present unit of all waits, <see cref="JoinStorm.Step"/>.
 /// </summary>
 internal sealed class JoinStormRule(GossipOptions options)
 {
-    /// <summary>In steps: how long a storm outlasts its last arrival at most, at a node that collects no batch.</summary>
+    /// <summary>
+    /// The longest time that a join storm lasts after the last join, at a node that only hears of the joins from others. The unit is the
+    /// step, normally 0.1 to 1 s, depending on the size of the cluster.
+    /// </summary>
     private const int StepsRemembered = 3;
 
-    /// <summary>In steps: the longest time for collecting one batch. A collector also remembers a storm for that long.</summary>
+    /// <summary>
+    /// The longest time for which a node collects joins into one batch before it notifies its neighbours. At such a node, a storm also
+    /// lasts at most this long after the last join. The unit is the step, normally 0.1 to 1 s.
+    /// </summary>
     private const int StepsOfBatch = 10;
 
-    /// <summary>In steps: how long a collector expects its batch to spread.</summary>
+    /// <summary>
+    /// How long a node that has announced its batch of joins lets it spread through the cluster, before it compares member lists again.
+    /// The unit is the step, normally 0.1 to 1 s.
+    /// </summary>
     private const int StepsOfSpreading = 2;
 
-    /// <summary>In steps: how long another node waits for a batch before it compares views again.</summary>
+    /// <summary>
+    /// How long a node in a join storm waits for the batch of joins that another node collects, before it compares member lists again.
+    /// The unit is the step, normally 0.1 to 1 s.
+    /// </summary>
     private const int StepsOfWaiting = 2 * StepsOfBatch;
 
-    /// <summary>A leaky bucket: each arrival counts for one <see cref="GossipOptions.GossipInterval"/>, one after the other.</summary>
+    /// <summary>
+    /// The timestamp at which the leaky bucket that measures the rate of joins will be empty. Each join moves it one
+    /// <see cref="GossipOptions.GossipInterval"/> later, and there is a storm while it is too far in the future.
+    /// </summary>
     private long _bucketEmpty;
 
     private Role _role = Role.Receiver;
     private long _batchBegan;
 
-    /// <summary>How long the latest join has taken. More joins wait at a slow seed, and an early offer would delay them further.</summary>
+    /// <summary>
+    /// How long the push/pull of the latest join has taken, up to a limit. It is added to the waits before a batch of joins is announced:
+    /// more joins are queued at a slow seed, and neighbours that fetched early would delay them further.
+    /// </summary>
     private TimeSpan _joinDuration;
 
     private enum Role
     {
-        /// <summary>The members of this storm enter the cluster elsewhere.</summary>
+        /// <summary>
+        /// The new members join through other nodes. This node only receives their updates, and collects no batch of its own.
+        /// </summary>
         Receiver,
 
-        /// <summary>Members enter the cluster at this node, and some have not been offered yet.</summary>
+        /// <summary>
+        /// New members join through this node, and it has not yet notified its neighbours of the batch with the latest of them.
+        /// </summary>
         Collector,
 
-        /// <summary>Members have entered the cluster at this node, and it has offered them all.</summary>
+        /// <summary>
+        /// New members have joined through this node, and it has notified its neighbours of batches that contain them all.
+        /// </summary>
         FormerCollector,
     }
 
-    /// <summary>The member through which this node has joined a large cluster, until their views agree.</summary>
+    /// <summary>
+    /// The member through which this node has joined a large cluster, while this node waits for that member to announce it and for their
+    /// member lists to agree; otherwise <see langword="null"/>.
+    /// </summary>
     public Member? Seed { get; private set; }
 
     public bool IsFetchingBatch { get; private set; }
 
-    /// <summary>When the latest arrival of a storm came; <see langword="null"/> if there has been no storm.</summary>
+    /// <summary>
+    /// The timestamp at which a member last joined, returned or moved as part of a join storm; <see langword="null"/> if there has been
+    /// no storm.
+    /// </summary>
     public long? LastArrival { get; private set; }
 
-    /// <summary>Only for calculating with timestamps.</summary>
+    /// <summary>Converts between timestamps and durations. The present time is never read from it: callers pass that in.</summary>
     private TimeProvider Time => options.TimeProvider;
 
     private TimeSpan BurstTime => ClusterScale.ArrivalBurst * options.GossipInterval;
@@ -84,8 +114,11 @@ internal sealed class JoinStormRule(GossipOptions options)
         return Time.GetElapsedTime(_batchBegan, now) < expected ? StormState.AwaitingBatch : StormState.Subsiding;
     }
 
-    /// <summary>Returns when to offer the batch: when no member has arrived for a step, or the batch has taken too long.</summary>
-    /// <returns><see langword="null"/> if this node has nothing to offer.</returns>
+    /// <summary>
+    /// Returns when to notify the neighbours that they can fetch the batch of joins that this node has collected: when no member has
+    /// arrived for a step, or when collecting has reached its time limit, whichever is earlier.
+    /// </summary>
+    /// <returns><see langword="null"/> if this node is collecting no batch.</returns>
     public long? OfferDue(TimeSpan step)
     {
         if (_role != Role.Collector)
@@ -99,7 +132,10 @@ internal sealed class JoinStormRule(GossipOptions options)
         return Math.Min(quiet, full);
     }
 
-    /// <summary>Counts an arrival. Withheld ones count too, so a storm lasts for as long as they come too fast.</summary>
+    /// <summary>
+    /// Adds a member that joins, returns or moves to the measured rate of such arrivals, and returns whether it is part of a join storm,
+    /// so that its update is held back. Those that are held back count too, so a storm lasts as long as they come too fast.
+    /// </summary>
     /// <param name="now">The timestamp.</param>
     /// <param name="step">The present step.</param>
     /// <param name="together">The number of arrivals that have come with it. More than a burst are a storm from the first one on.</param>
@@ -132,7 +168,10 @@ internal sealed class JoinStormRule(GossipOptions options)
         return true;
     }
 
-    /// <summary>Notes that members have entered the cluster at this node. In a storm, it then has to offer them.</summary>
+    /// <summary>
+    /// Records that members have joined the cluster through this node. In a join storm, that makes this node responsible for announcing
+    /// them to its neighbours as a batch. Otherwise it has no effect.
+    /// </summary>
     public void Collect(long now, TimeSpan step, TimeSpan joinDuration)
     {
         if (StateAt(now, step) == StormState.Calm)
@@ -146,7 +185,10 @@ internal sealed class JoinStormRule(GossipOptions options)
         LastArrival = now;
     }
 
-    /// <summary>Notes that this node has offered all arrivals so far.</summary>
+    /// <summary>
+    /// Records that this node notifies its neighbours of a batch with all the joins so far. The time for collecting or awaiting the next
+    /// batch starts now.
+    /// </summary>
     public void Offer(long now)
     {
         _batchBegan = now;
@@ -162,7 +204,10 @@ internal sealed class JoinStormRule(GossipOptions options)
         IsFetchingBatch = isBatch;
     }
 
-    /// <summary>Ends a fetch. If all nodes are that slow, a batch takes longer to reach them, so the storm lasts longer too.</summary>
+    /// <summary>
+    /// Records the end of a fetch of membership updates from another node, and prolongs a running join storm by the duration of the
+    /// fetch. If all nodes are that slow, a batch of joins takes longer to reach them.
+    /// </summary>
     public void EndFetch(long now, TimeSpan step, TimeSpan duration)
     {
         IsFetchingBatch = false;

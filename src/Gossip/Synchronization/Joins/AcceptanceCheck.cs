@@ -9,20 +9,27 @@ using Gossip.Wire;
 namespace Gossip.Synchronization.Joins;
 
 /// <summary>
-/// Warns if a seed has answered a join, but has not accepted this node. A seed of this library says that in its answer. memberlist, and
-/// versions before 0.8, answer the same in both cases, so they are asked for their members a little later.
+/// Logs a warning if a seed has answered this node's join, but has not accepted it as a member. A seed of this library says in its answer
+/// whether it accepts. memberlist, and versions before 0.8, answer the same in both cases, so they are asked for their member list a
+/// little later, to see whether this node is in it.
 /// </summary>
 internal sealed class AcceptanceCheck(NodeContext node, ITransport transport, StreamCodec codec, Errands errands)
 {
-    /// <summary>The maximum number of seeds that are checked concurrently.</summary>
+    /// <summary>The maximum number of seeds that are being checked at one time for whether they list this node after its join.</summary>
     private const int MostChecks = 16;
 
-    /// <summary>How often a seed must lack this node. A busy memberlist merges long after it has answered.</summary>
+    /// <summary>
+    /// How many times in a row a seed's member list must lack this node before the warning is logged. Once is not enough, because a busy
+    /// memberlist merges a join long after it has answered.
+    /// </summary>
     private const int Questions = 2;
 
     private readonly HashSet<IPEndPoint> _underWay = [];
 
-    /// <summary>Judges the answer to a join, after its merge.</summary>
+    /// <summary>
+    /// Examines a seed's answer to this node's join, after it has been merged. A refusal is logged. If the answer does not say whether
+    /// the join was accepted, and does not list this node, the seed is asked again in the background.
+    /// </summary>
     public void Answered(NodeAddress seed, PushPullState answer)
     {
         node.Strand.AssertCurrent();

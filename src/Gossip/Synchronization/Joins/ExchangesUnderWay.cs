@@ -4,18 +4,22 @@ using Gossip.Scheduling;
 namespace Gossip.Synchronization.Joins;
 
 /// <summary>
-/// The exchanges that may still bring a state. One that has not connected within <see cref="GossipOptions.ProbeTimeout"/> is not waited
-/// for, because lists of seeds name machines that are down. Only for the loops of the node.
+/// Tracks the running push/pulls that may still bring another member's application state, so that a join can wait for them. One
+/// that has not connected within <see cref="GossipOptions.ProbeTimeout"/> is not waited for, because lists of seeds name machines
+/// that are down. Only the node's own loops may use it, since it has no lock.
 /// </summary>
 internal sealed class ExchangesUnderWay(NodeContext node)
 {
     private const long Never = long.MaxValue;
 
-    /// <summary>For each exchange, the timestamp at which waiting for it ends.</summary>
-    private readonly Dictionary<Exchange, long> _ends = [];
+    /// <summary>
+    /// For each running push/pull, the timestamp after which a join stops waiting for it. Only one that is still connecting has
+    /// such a limit; the others have <see cref="Never"/>.
+    /// </summary>
+    private readonly Dictionary<Exchange, long> _deadlines = [];
     private readonly List<Signal> _waiting = [];
 
-    /// <summary>Notes an exchange, until the result is disposed.</summary>
+    /// <summary>Registers a running push/pull, which joins then wait for. Disposing the result says that it has ended.</summary>
     public Exchange Begin()
     {
         var exchange = new Exchange(this);
@@ -23,7 +27,10 @@ internal sealed class ExchangesUnderWay(NodeContext node)
         return exchange;
     }
 
-    /// <summary>Waits until no exchange is worth waiting for, or until one has ended and the caller has what it needs.</summary>
+    /// <summary>
+    /// Waits until every registered push/pull has ended or has taken too long to connect. It returns earlier if <paramref name="isDone"/>
+    /// is true, which is asked whenever one of them changes.
+    /// </summary>
     public async Task WaitAsync(Func<bool> isDone, CancellationToken cancellationToken)
     {
         node.Strand.AssertCurrent();
@@ -32,7 +39,9 @@ internal sealed class ExchangesUnderWay(NodeContext node)
         _waiting.Add(changed);
         try
         {
-            while (!isDone() && _ends.Values.DefaultIfEmpty(long.MinValue).Max() is var end && node.Time.GetTimestamp() < end)
+            while (!isDone()
+                && _deadlines.Values.DefaultIfEmpty(long.MinValue).Max() is var end
+                && node.Time.GetTimestamp() < end)
             {
                 if (end != Never)
                 {
@@ -51,23 +60,27 @@ internal sealed class ExchangesUnderWay(NodeContext node)
     private void Set(Exchange exchange, long end)
     {
         node.Strand.AssertCurrent();
-        _ends[exchange] = end;
+        _deadlines[exchange] = end;
         _waiting.ForEach(waiting => waiting.Set());
     }
 
-    private void SetPatience(Exchange exchange) => Set(exchange, node.Time.After(node.Time.GetTimestamp(), node.Options.ProbeTimeout));
+    private void SetConnectDeadline(Exchange exchange) =>
+        Set(exchange, node.Time.After(node.Time.GetTimestamp(), node.Options.ProbeTimeout));
 
     private void End(Exchange exchange)
     {
         node.Strand.AssertCurrent();
-        _ends.Remove(exchange);
+        _deadlines.Remove(exchange);
         _waiting.ForEach(waiting => waiting.Set());
     }
 
-    /// <summary>One exchange.</summary>
+    /// <summary>
+    /// The handle of one running push/pull. Its owner reports through it when it is connecting and when it has connected, and disposes it
+    /// when the push/pull has ended.
+    /// </summary>
     public sealed class Exchange(ExchangesUnderWay all) : IDisposable
     {
-        public void NoteConnecting() => all.SetPatience(this);
+        public void NoteConnecting() => all.SetConnectDeadline(this);
 
         public void NoteConnected() => all.Set(this, Never);
 

@@ -6,27 +6,41 @@ using Gossip.Wire;
 namespace Gossip.Synchronization.Joins;
 
 /// <summary>
-/// Knows whether the application has merged another member's state since this node was last alone, and fetches one if it has not. A
-/// marked state is merged too, but ends the wait only when no better one is to be had: see <see cref="FirstStateRule"/>.
+/// Lets a join wait until the application has merged the state of another member, and fetches one by push/pull if none has come
+/// since this node was last alone. A sender marks its state as incomplete if it is still joining itself, or could not send its
+/// state. Such a state is merged too, but ends the wait only when no better one is to be had: see <see cref="FirstStateRule"/>.
 /// </summary>
 /// <param name="node">The node.</param>
 /// <param name="hasTried">Returns whether the first attempt to join in the background has ended, or there is none.</param>
 /// <param name="errands">Runs the exchanges that fetch a state.</param>
 internal sealed class FirstMerge(NodeContext node, Func<bool> hasTried, Errands errands)
 {
-    /// <summary>The members that have sent a marked state, and so are not asked.</summary>
-    private readonly HashSet<string> _senders = new(StringComparer.Ordinal);
+    /// <summary>
+    /// The names of the members that have already sent a state marked as incomplete. They are skipped when this node chooses members to
+    /// ask for a complete state.
+    /// </summary>
+    private readonly HashSet<string> _incompleteSenders = new(StringComparer.Ordinal);
     private ReceivedState _received;
-    private int _calls;
-    private int _merges;
+
+    /// <summary>The number of the application's running calls that join the cluster, or wait for a member's state.</summary>
+    private int _joinCalls;
+
+    private int _runningMerges;
+
+    /// <summary>Whether a join need no longer wait for a member's state. It is reset when this node is alone again.</summary>
     private bool _isDone;
+
     private bool _hasHadState;
     private bool _hadOthers;
 
+    /// <summary>The running push/pulls that may still bring this node another member's application state.</summary>
     public ExchangesUnderWay UnderWay { get; } = new(node);
 
-    /// <summary>The mark of a state that is read now.</summary>
-    public StateMark Mark => FirstStateRule.MarkOf(_hasHadState, hasTried(), _calls, _received);
+    /// <summary>
+    /// The mark to send with this node's application state, if that is read now. It tells the receiver whether this node is still
+    /// joining, so that its state may be incomplete.
+    /// </summary>
+    public StateMark Mark => FirstStateRule.MarkOf(_hasHadState, hasTried(), _joinCalls, _received);
 
     public void MembersChanged()
     {
@@ -36,32 +50,38 @@ internal sealed class FirstMerge(NodeContext node, Func<bool> hasTried, Errands 
         {
             _received = ReceivedState.Nothing;
             _isDone = false;
-            _senders.Clear();
+            _incompleteSenders.Clear();
         }
 
         _hadOthers = hasOthers;
     }
 
-    /// <summary>Notes that the application joins, or waits for a state, until <see cref="EndCall"/>.</summary>
+    /// <summary>
+    /// Records the start of a call in which the application joins, or waits for a member's state. Until <see cref="EndCall"/>, a
+    /// node that has never merged a complete state marks the state that it sends as that of a joining node.
+    /// </summary>
     public void BeginCall()
     {
         node.Strand.AssertCurrent();
-        _calls++;
+        _joinCalls++;
     }
 
     public void EndCall()
     {
         node.Strand.AssertCurrent();
-        _calls--;
+        _joinCalls--;
     }
 
-    /// <summary>Runs the merge of a received state: first its members, which ends a join, and then the application's part.</summary>
+    /// <summary>
+    /// Runs the given merge of a received push/pull, and records whether it has brought another member's complete state, for which a join
+    /// waits. The merge applies first the members, which ends a join, and then the application's part.
+    /// </summary>
     public async Task TrackAsync(PushPullHeader header, List<RemoteMember> received, Func<Task> mergeAsync)
     {
         bool isFromAnother = received.Exists(member => !node.Local.Is(member.News.Name));
         string? sender = header.IsSenderFirst && isFromAnother ? received[0].News.Name : null;
         using ExchangesUnderWay.Exchange exchange = UnderWay.Begin();
-        _merges++;
+        _runningMerges++;
         try
         {
             await mergeAsync();
@@ -73,13 +93,16 @@ internal sealed class FirstMerge(NodeContext node, Func<bool> hasTried, Errands 
         finally
         {
             // Earlier versions mark nothing, and of several seeds, the quickest may be as new as this node.
-            _merges--;
-            _isDone |= _received == ReceivedState.Unmarked && _merges == 0;
+            _runningMerges--;
+            _isDone |= _received == ReceivedState.Unmarked && _runningMerges == 0;
         }
     }
 
-    /// <summary>Waits for the merge, at most for the time of a connection and a merge. It does not wait for a member to appear.</summary>
-    /// <param name="exchange">Fetches the state if only marked ones have come, or this node knows its members only by gossip.</param>
+    /// <summary>
+    /// Waits until the application has merged another member's state, and asks members for one if necessary. It gives up after two stream
+    /// timeouts, the time for a connection and a merge. It does not wait for a member to appear.
+    /// </summary>
+    /// <param name="exchange">Fetches the state if only incomplete ones have come, or this node knows its members only by gossip.</param>
     /// <param name="cancellationToken">Stops waiting.</param>
     public async Task WaitAsync(PushPullExchange exchange, CancellationToken cancellationToken)
     {
@@ -109,15 +132,15 @@ internal sealed class FirstMerge(NodeContext node, Func<bool> hasTried, Errands 
     private void NoteMerged(StateMark mark, string? sender)
     {
         _received = FirstStateRule.After(_received, mark);
-        _senders.RemoveWhere(name => !node.Table.TryFind(name, out _));
+        _incompleteSenders.RemoveWhere(name => !node.Table.TryFind(name, out _));
         if (_received == ReceivedState.Unmarked)
         {
             _hasHadState = true;
-            _senders.Clear();
+            _incompleteSenders.Clear();
         }
         else if (sender is not null && node.Options.StateExchange is not null)
         {
-            _senders.Add(sender);
+            _incompleteSenders.Add(sender);
         }
     }
 
@@ -143,11 +166,14 @@ internal sealed class FirstMerge(NodeContext node, Func<bool> hasTried, Errands 
     private Member[] ChooseMembers(HashSet<string> asked)
     {
         IEnumerable<Member> others = node.Table.Snapshot.Where(member => !node.Local.IsHere(member))
-            .ExceptBy(asked.Concat(_senders), member => member.Name);
+            .ExceptBy(asked.Concat(_incompleteSenders), member => member.Name);
         return [.. FirstStateRule.BestFirst(others, node.Local.Run).Take(FirstStateRule.CountToAsk(_received, asked.Count))];
     }
 
-    /// <summary>Unlike a seed, a member is known to run, so it is waited for however long it takes to connect.</summary>
+    /// <summary>
+    /// Starts a push/pull with a member in the background, to get its application state. Unlike a seed, a member is known to run, so it
+    /// is waited for however long it takes to connect.
+    /// </summary>
     private void Ask(Member member, PushPullExchange exchange)
     {
         ExchangesUnderWay.Exchange awaited = UnderWay.Begin();
@@ -163,7 +189,7 @@ internal sealed class FirstMerge(NodeContext node, Func<bool> hasTried, Errands 
     private void Conclude()
     {
         _isDone |= _received == ReceivedState.OfJoiningNodes;
-        _senders.Clear(); // a later wait may ask them again
+        _incompleteSenders.Clear(); // a later wait may ask them again
         bool lacksState = _received == ReceivedState.Withheld && !node.Local.IsLeaving;
         if (lacksState && node.Diagnostics.Throttle.Allows(LogCause.StateWithheld, out LeftOut leftOut))
         {

@@ -6,14 +6,18 @@ using Gossip.Wire;
 namespace Gossip.Synchronization.Joins;
 
 /// <summary>
-/// Encodes and compresses the answer once for all joins that are answered with the same members. A seed that did so for each of a wave would fall
-/// behind, until it answered only nodes that had given up, and were about to try again. An answer is kept as long as its snapshot.
+/// Caches a seed's encoded and compressed answer to a join, so that all joins that are answered with the same member list share one
+/// message. A seed that encoded it for each of hundreds of joins would fall behind, until it answered only nodes that had given up, and
+/// were about to try again. An answer is kept as long as its snapshot of the members.
 /// </summary>
 internal sealed class JoinAnswers(bool compresses)
 {
     private ConditionalWeakTable<MemberSnapshot, Task<ReadOnlyMemory<byte>>>? _answers;
 
-    /// <summary>Returns the answer to an accepted join, with these members and nothing else, not yet encrypted.</summary>
+    /// <summary>
+    /// Returns the encoded push/pull message that accepts a join, from the cache if possible. It has these members and no application
+    /// state, and is not yet encrypted.
+    /// </summary>
     public Task<ReadOnlyMemory<byte>> GetAsync(MemberSnapshot members) => (_answers ??= []).GetValue(members, EncodeAsync);
 
     private async Task<ReadOnlyMemory<byte>> EncodeAsync(MemberSnapshot members)

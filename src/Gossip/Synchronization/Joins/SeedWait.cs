@@ -9,20 +9,25 @@ using Gossip.Views;
 namespace Gossip.Synchronization.Joins;
 
 /// <summary>
-/// Lets a node that joins a large cluster leave its announcement to the seed, which may be collecting hundreds of them into one batch. The node
-/// waits for as long as the seed says that it collects (protocol section 10).
+/// Lets a node that joins a large cluster leave it to its seed to announce it, instead of gossiping its own alive message. The seed may
+/// be collecting hundreds of joins into one batch of membership updates. The node pings the seed regularly, and waits for as long as the
+/// seed answers that it is collecting (protocol section 10).
 /// </summary>
 internal sealed class SeedWait(
-    NodeContext node, TransmitLimitedQueue news, Pinger pinger, MembershipMailbox mailbox, RepairMailbox repair, Errands errands)
+    NodeContext node, TransmitLimitedQueue news, Pinger pinger, MembershipMailbox mailbox, RepairMailbox viewRepair,
+    Errands errands)
 {
-    /// <summary>The wait ends after this many stream timeouts in any case: after 30 s on a local network.</summary>
+    /// <summary>The longest time that a new node waits for its seed to announce it, in stream timeouts: 30 s on a local network.</summary>
     private const int MostTimeouts = 3;
 
     public required JoinStorm Storm { get; init; }
 
     public required NodeLoad Load { get; init; }
 
-    /// <summary>Begins to wait if this node is alone, and the answer to its join is large. Must be called before that is merged.</summary>
+    /// <summary>
+    /// If this node is alone and the seed's answer to its join lists a large cluster, takes this node's own alive message out of the
+    /// gossip queue, and starts to wait for the seed to announce it. Must be called before the answer is merged.
+    /// </summary>
     public void Begin(NodeAddress destination, List<RemoteMember> answer)
     {
         bool isAlone = node.Table.LiveCount == 1 && Storm.Seed is null;
@@ -80,7 +85,7 @@ internal sealed class SeedWait(
         comparison ??= await pinger.CompareAsync(seed.ListedAddress, cancellationToken);
         if (comparison is not null && comparison.FindDifference() != 0)
         {
-            repair.Ask(seed.ListedAddress, batch: comparison.Digest); // its offer has not come through
+            viewRepair.Ask(seed.ListedAddress, batch: comparison.Digest); // its batch notice has not arrived
         }
 
         return comparison?.Digest == ViewDifferences.Collecting;

@@ -10,19 +10,27 @@ using Gossip.Views;
 namespace Gossip.Synchronization.ViewRepair;
 
 /// <summary>
-/// Fetches what this node has missed from a node whose digest differs, and fetches and offers the batches of a join storm (protocol
-/// section 10). The loop has one comparison or fetch in flight, so a node that is slow does less, and it backs off after a fetch in vain.
+/// The loop that repairs this node's view, its list of members: it fetches missed membership updates from a node whose digest (a hash of
+/// that list) differs. When many members join at once, it also fetches their updates as one batch, and sends its neighbours a notice that
+/// they can fetch it too (protocol section 10). The loop has one comparison or fetch in flight, so a node that is slow does less, and it
+/// backs off after a fetch that brings nothing.
 /// </summary>
 internal sealed class AntiEntropy(
     NodeContext node, RepairMailbox mailbox, Pinger pinger, Neighbours neighbours, MemberPull pull, DoubtedMembers doubted)
 {
-    /// <summary>In steps: how long a batch waits for the verification of its sender's new address.</summary>
+    /// <summary>
+    /// The longest time that a node waits, after it has fetched a batch of membership updates, for the sender's own new address to
+    /// be verified. The unit is <see cref="JoinStorm.Step"/>, normally 0.1 to 1 s.
+    /// </summary>
     private const int StepsForClaim = 5;
 
     private readonly FetchBackoff _backoff = new(node.Time, node.Time.GetTimestamp());
     private uint _requests;
 
-    /// <summary>Gets the nodes that can only exchange everything.</summary>
+    /// <summary>
+    /// The mailbox of the push/pull loop. A node that sends no digest of its member list is posted there, because only a full push/pull
+    /// can remove a difference from it.
+    /// </summary>
     public required SyncMailbox Syncer { get; init; }
 
     public required JoinStorm Storm { get; init; }
@@ -33,7 +41,10 @@ internal sealed class AntiEntropy(
 
     private long Now => node.Time.GetTimestamp();
 
-    /// <summary>An offered batch does not wait for the back-off. While a comparison waits, newer requests replace it.</summary>
+    /// <summary>
+    /// Whether the waiting request may be served now. Fetching an announced batch of membership updates always may, but a comparison of
+    /// member lists waits for the end of the back-off. Meanwhile, newer requests replace it.
+    /// </summary>
     private bool MayAsk => mailbox.HasBatch || Now >= _backoff.Until;
 
     public async Task RunAsync(CancellationToken cancellationToken)
@@ -44,14 +55,14 @@ internal sealed class AntiEntropy(
             await mailbox.WaitAsync(cancellationToken);
             if (Storm.OfferDue <= Now)
             {
-                Offer(node.Table.Digest);
+                SendBatchNotice(node.Table.Digest);
             }
 
             if (MayAsk && mailbox.Take() is var (partner, batch))
             {
-                if (batch is { } offered)
+                if (batch is { } announced)
                 {
-                    await FetchBatchAsync(partner, offered, cancellationToken);
+                    await FetchBatchAsync(partner, announced, cancellationToken);
                 }
                 else
                 {
@@ -66,7 +77,8 @@ internal sealed class AntiEntropy(
         }
     }
 
-    private long? NextDue() => mailbox.HasRequest ? Math.Min(_backoff.Until, Storm.OfferDue ?? long.MaxValue) : Storm.OfferDue;
+    private long? NextDue() =>
+        mailbox.HasRequest ? Math.Min(_backoff.Until, Storm.OfferDue ?? long.MaxValue) : Storm.OfferDue;
 
     private async Task CompareAsync(NodeAddress partner, CancellationToken cancellationToken)
     {
@@ -91,7 +103,7 @@ internal sealed class AntiEntropy(
         }
         else if (Differences.Differs(comparison.Digest))
         {
-            isInconclusive = !await TryRepairAsync(partner, comparison, cancellationToken);
+            isInconclusive = !await TryRepairViewAsync(partner, comparison, cancellationToken);
         }
 
         doubted.AskRemaining(before: doubts, viewsAgree: comparison.Digest == node.Table.Digest);
@@ -102,7 +114,10 @@ internal sealed class AntiEntropy(
         }
     }
 
-    /// <summary>memberlist, and versions before 0.5, can only exchange everything.</summary>
+    /// <summary>
+    /// Handles a node that sends no digest of its member list: memberlist, and versions before 0.5. If it is no live member here, only
+    /// its own entry is fetched. Otherwise a full push/pull is requested, if the lists probably differ and the rate limit allows it.
+    /// </summary>
     private async Task ExchangeAsync(NodeAddress partner, CancellationToken cancellationToken)
     {
         if (!IsLive(partner))
@@ -116,9 +131,12 @@ internal sealed class AntiEntropy(
         }
     }
 
-    /// <summary>Fetches from a node whose digest differs, unless updates that are in flight or were refused explain that.</summary>
+    /// <summary>
+    /// Fetches the differing members from a node whose digest of the member list differs from this node's. It does not fetch if updates
+    /// that are still spreading, or that this node has refused, explain the difference.
+    /// </summary>
     /// <returns>Whether this node has fetched.</returns>
-    private async Task<bool> TryRepairAsync(NodeAddress partner, ViewComparison comparison, CancellationToken cancellationToken)
+    private async Task<bool> TryRepairViewAsync(NodeAddress partner, ViewComparison comparison, CancellationToken cancellationToken)
     {
         uint difference = comparison.FindDifference();
         if (difference == 0 && Differences.UnderWay.HasOnlyRefused())
@@ -145,7 +163,7 @@ internal sealed class AntiEntropy(
         }
         else if (result == FetchResult.Batch)
         {
-            Offer(node.Table.Digest);
+            SendBatchNotice(node.Table.Digest);
         }
 
         return true;
@@ -156,7 +174,7 @@ internal sealed class AntiEntropy(
         if (node.Table.Digest == batch)
         {
             Storm.NoteSeedDone();
-            Offer(batch);
+            SendBatchNotice(batch);
         }
         else if (await IsThereAsync(partner, cancellationToken))
         {
@@ -170,7 +188,7 @@ internal sealed class AntiEntropy(
     {
         if (result == FetchResult.Failed)
         {
-            return; // another neighbour will offer it too
+            return; // another neighbour will send a notice of it too
         }
 
         // A node that knew more than the batch has still to get that to its seed.
@@ -181,7 +199,7 @@ internal sealed class AntiEntropy(
 
         if (result == FetchResult.Batch)
         {
-            Offer(batch);
+            SendBatchNotice(batch);
         }
         else
         {
@@ -223,7 +241,10 @@ internal sealed class AntiEntropy(
         return result;
     }
 
-    /// <summary>A partner's own move is verified first. A batch that was offered earlier would lack it everywhere.</summary>
+    /// <summary>
+    /// If the node that has sent a batch of membership updates has itself moved, waits a limited time until its new address is verified.
+    /// If this node passed the batch on earlier, that move would be missing from it everywhere.
+    /// </summary>
     private async Task WaitForClaimAsync(NodeAddress partner, CancellationToken cancellationToken)
     {
         for (int step = 0; step < StepsForClaim && HasPendingClaim(partner); step++)
@@ -239,7 +260,10 @@ internal sealed class AntiEntropy(
         Load.NoteWait(due);
     }
 
-    /// <summary>A forged source must not cause a stream to a third party, so a stranger has to answer a ping first.</summary>
+    /// <summary>
+    /// Returns whether a node is a live member, or else answers a ping. It is asked before connecting to the sender of a packet, so that
+    /// a forged source address cannot cause a stream to a third party.
+    /// </summary>
     private async Task<bool> IsThereAsync(NodeAddress partner, CancellationToken cancellationToken) =>
         IsLive(partner) || await pinger.CompareAsync(partner, cancellationToken) is not null;
 
@@ -248,8 +272,11 @@ internal sealed class AntiEntropy(
     private bool HasPendingClaim(NodeAddress partner) =>
         node.Table.TryFind(partner.Name, out MemberRecord? record) && record.Claim?.Pending is not null;
 
-    /// <summary>Tells the neighbours that a batch is ready. It is named by the digest of the node that offered it first.</summary>
-    private void Offer(uint batch)
+    /// <summary>
+    /// Sends each neighbour a notice that it can fetch a batch of membership updates from this node, and ignores further notices of that
+    /// batch. A batch is identified by the member list's digest at the node that announced it first.
+    /// </summary>
+    private void SendBatchNotice(uint batch)
     {
         Storm.NoteOffer();
         mailbox.Ignore(batch);

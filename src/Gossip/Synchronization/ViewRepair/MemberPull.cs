@@ -8,17 +8,23 @@ using Gossip.Wire;
 
 namespace Gossip.Synchronization.ViewRepair;
 
-/// <summary>Gets members from another node over a stream, without sending it any. The application's state is not exchanged.</summary>
+/// <summary>
+/// The pull half of a push/pull: gets member records from another node over a stream, without sending it any. It also answers requests
+/// for the records that differ. The application's state is not exchanged.
+/// </summary>
 internal sealed class MemberPull(
     NodeContext node, ITransport transport, StreamCodec codec, ExchangedMembers members, ReturnCheck returns, WorkBudget budget)
 {
-    /// <summary>Gets the state of a node that is sent no members, and so does not learn of this one.</summary>
+    /// <summary>
+    /// Sends a push/pull without any members over an open stream, and returns the answer with the other node's members. So the other node
+    /// does not learn of this one.
+    /// </summary>
     public static ValueTask<PushPullState> AskAsync(Stream stream, MessageStreamReader reader, StreamCodec codec, CancellationToken cancellationToken) =>
         AskAsync(stream, reader, codec, WriteNoMembers, cancellationToken);
 
     /// <summary>
-    /// Gets the state of a suspect, and applies only what it says of itself. One of the two nodes may be slow or cut off, so neither takes over
-    /// the other's suspicions.
+    /// Fetches the member list of a suspect, and applies only the suspect's own record, which has its refutation if there is one. One of
+    /// the two nodes may be slow or cut off, so neither takes over the other's suspicions.
     /// </summary>
     /// <returns>Whether the suspect answered.</returns>
     public Task<bool> AskAboutItselfAsync(NodeAddress suspect, CancellationToken cancellationToken) =>
@@ -30,7 +36,9 @@ internal sealed class MemberPull(
             cancellationToken);
 
     /// <summary>
-    /// Gets the members that another node knows differently, and those in doubt that it has heard of. That node must have sent a digest.
+    /// Sends another node the hashes of this node's member records, and merges the records that it returns because their hashes were
+    /// missing. Members that this node has not heard of since a long pause of its own are left out of the hashes, so the answer confirms
+    /// those that the other node knows. That node must have sent a digest, which shows that it understands the request.
     /// </summary>
     public async Task<FetchResult> AskForDifferenceAsync(NodeAddress partner, uint salt, CancellationToken cancellationToken)
     {
@@ -59,7 +67,7 @@ internal sealed class MemberPull(
             MemberSnapshot before = node.Table.Snapshot;
             string? fault = await members.TryMergeAsync(received, partner, isFetched: true, cancellationToken);
 
-            // A batch that was passed on now would lack the members that return.
+            // An update batch that was passed on now would lack the members that return.
             await returns.WaitAsync(received, cancellationToken);
             bool hasChangedView = !ReferenceEquals(before, node.Table.Snapshot);
             bool hasEndedDoubts = members.ToTell().Count > vouched;
@@ -68,7 +76,10 @@ internal sealed class MemberPull(
         }
     }
 
-    /// <summary>Answers <see cref="AskForDifferenceAsync"/>.</summary>
+    /// <summary>
+    /// Answers another node's request for missed updates: reads the hashes of the member records that it has, and sends back each record
+    /// of this node whose hash is not among them.
+    /// </summary>
     public async Task AnswerWithDifferenceAsync(Stream stream, MessageStreamReader reader, CancellationToken cancellationToken)
     {
         long started = node.Time.GetTimestamp();

@@ -41,12 +41,12 @@ public sealed class JoinStormTests
     [TestCase("arrive:1 join:0", "Calm")]
     [TestCase("arrive:33 join:0", "CollectingBatch")]
     [TestCase("arrive:33 join:0 wait:201", "FinishingBatch")]
-    [TestCase("arrive:33 join:0 wait:201 offer", "Calm")]
-    [TestCase("arrive:33 join:0 together:99 offer wait:199", "AwaitingBatch")]
-    [TestCase("arrive:33 join:0 together:99 offer wait:201", "Subsiding")]
-    [TestCase("arrive:33 join:0 together:99 offer wait:1001", "Calm")]
-    [TestCase("arrive:33 join:0 together:99 offer wait:500 arrive:1", "CollectingBatch")]
-    [TestCase("arrive:33 join:0 offer wait:60000 together:99", "AwaitingBatch")]
+    [TestCase("arrive:33 join:0 wait:201 notice", "Calm")]
+    [TestCase("arrive:33 join:0 together:99 notice wait:199", "AwaitingBatch")]
+    [TestCase("arrive:33 join:0 together:99 notice wait:201", "Subsiding")]
+    [TestCase("arrive:33 join:0 together:99 notice wait:1001", "Calm")]
+    [TestCase("arrive:33 join:0 together:99 notice wait:500 arrive:1", "CollectingBatch")]
+    [TestCase("arrive:33 join:0 notice wait:60000 together:99", "AwaitingBatch")]
     [TestCase("together:99 return:99", "CollectingBatch")]
     [TestCase("together:99 return:32", "AwaitingBatch")]
     [TestCase("together:99 fetch return:99 fetched:0", "AwaitingBatch")]
@@ -64,8 +64,8 @@ public sealed class JoinStormTests
     [TestCase("arrive:33 join:9000", ExpectedResult = 2100)]
     [TestCase("arrive:33 join:0 wait:90 arrive:1", ExpectedResult = 100)]
     [TestCase("arrive:33 join:0 together:99 wait:970 arrive:1", ExpectedResult = 30)]
-    [TestCase("arrive:33 join:0 wait:100 offer", ExpectedResult = null)]
-    public int? A_collector_offers_after_a_quiet_step_or_after_ten_steps(string facts) =>
+    [TestCase("arrive:33 join:0 wait:100 notice", ExpectedResult = null)]
+    public int? A_batch_notice_is_due_after_a_quiet_step_or_after_ten_steps(string facts) =>
         After(facts).OfferDue is { } due ? (int)Math.Round(_time.GetElapsedTime(_time.GetTimestamp(), due).TotalMilliseconds) : null;
 
     [TestCase("AwaitingSeed", true, true)]
@@ -75,7 +75,7 @@ public sealed class JoinStormTests
     [TestCase("AwaitingBatch", true, true)]
     [TestCase("Subsiding", true, false)]
     [TestCase("Calm", false, false)]
-    public void Each_state_says_whether_to_withhold_and_to_expect_a_batch(string name, bool withholds, bool expectsBatch)
+    public void Each_state_says_whether_to_withhold_and_to_expect_an_update_batch(string name, bool withholds, bool expectsBatch)
     {
         StormState state = Enum.Parse<StormState>(name);
 
@@ -99,7 +99,7 @@ public sealed class JoinStormTests
     public bool The_end_of_a_fetch_says_whether_it_has_withheld_arrivals(string facts) => After(facts).NoteFetchEnded(TimeSpan.Zero);
 
     [Test]
-    public void A_join_in_a_storm_wakes_the_loop_that_offers()
+    public void A_join_in_a_storm_wakes_the_loop_that_sends_batch_notices()
     {
         After("arrive:33 join:0");
 
@@ -134,7 +134,7 @@ public sealed class JoinStormTests
             "accusations" => () => storm.NoteAccusation(number),
             "join" => () => storm.NoteJoin(duration),
             "return" => () => storm.NoteReturn(number),
-            "offer" => storm.NoteOffer,
+            "notice" => storm.NoteOffer,
             "fetch" => () => storm.NoteFetchBegan(isBatch: true),
             "fetched" => () => storm.NoteFetchEnded(duration),
             "seed" => () => storm.NoteSeed(new Member("seed", new IPEndPoint(IPAddress.Loopback, 1))),
