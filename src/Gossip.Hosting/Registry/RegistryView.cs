@@ -56,14 +56,17 @@ internal sealed class RegistryView(ClusterAccessor accessor) : ISeedProvider, IM
         : renewed.Time.GetElapsedTime(renewed.At) < Sightings.Lifetime - ClockError ? (renewed.Lapses, false)
         : (renewed.Lapses + 1, true);
 
-    /// <summary>The other instances that are alive.</summary>
+    /// <summary>The names of all other instances whose registry entries have not expired.</summary>
     public IEnumerable<string> Names => Alive.Select(other => other.Row.Entry!.Name);
 
-    /// <summary>Those that this instance has to join before it is ready.</summary>
+    /// <summary>
+    /// The names of the live instances that this one has to join before it is ready: those that were registered before it, and later
+    /// ones that may have taken over their data. See <see cref="MustJoin"/>. Empty if the registry has no say in readiness.
+    /// </summary>
     public IEnumerable<string> Elders => Alive.Where(other => GuardsReadiness && MustJoin(other)).Select(other => other.Row.Entry!.Name);
 
-    /// <summary>Those that may have taken over data.</summary>
-    public IEnumerable<string> Heirs => Alive.Where(MayBeHeir).Select(other => other.Row.Entry!.Name);
+    /// <summary>The names of the other live instances that may hold the cluster's data, because they may have been ready.</summary>
+    public IEnumerable<string> Heirs => Alive.Where(MayHoldData).Select(other => other.Row.Entry!.Name);
 
     /// <inheritdoc cref="RegistryEntry.Abstains"/>
     public bool Abstains => _abstains;
@@ -109,7 +112,7 @@ internal sealed class RegistryView(ClusterAccessor accessor) : ISeedProvider, IM
     /// <summary>Returns whether an instance, or one that has its data, may still run.</summary>
     public bool MayBeRunning(string name) =>
         !IsListed || Alive.Any(other => other.Row.Entry!.Name == name) || accessor.Current is not { } cluster
-        || Unreached(cluster).Any(MayBeHeir);
+        || Unreached(cluster).Any(MayHoldData);
 
     /// <summary>Returns whether an instance has renewed its entry since a moment, or else has let it expire.</summary>
     /// <returns><see langword="null"/> if it is too early to say, or if the instance abstains.</returns>
@@ -187,10 +190,13 @@ internal sealed class RegistryView(ClusterAccessor accessor) : ISeedProvider, IM
     /// While this instance waits for earlier ones, a later one can take their place. Once it has been ready, later ones do not count, or a
     /// newcomer behind a firewall would make it unready.
     /// </summary>
-    private bool MustJoin(Sighting other) => other.IsElder || (!_wasAdmittedAlone && MayBeHeir(other));
+    private bool MustJoin(Sighting other) => other.IsElder || (!_wasAdmittedAlone && MayHoldData(other));
 
-    /// <summary>An entry says only with its next renewal that its instance is admitted. A predecessor can stop before that.</summary>
-    private bool MayBeHeir(Sighting other) => other.Row.Entry!.IsAdmitted || _latest is { RoundsInDoubt: > 0 };
+    /// <summary>
+    /// Returns whether another instance may hold the cluster's data, because the registry may have admitted it (let it become ready).
+    /// Its entry says so only with the next renewal, and its predecessor can stop before that. So just after a stop, all count.
+    /// </summary>
+    private bool MayHoldData(Sighting other) => other.Row.Entry!.IsAdmitted || _latest is { RoundsInDoubt: > 0 };
 
     /// <summary>Cloned machines have one name. But two running processes of one machine cannot have one endpoint.</summary>
     private static bool IsOnAnotherMachine(Sighting other, Cluster cluster) => other.Row.Entry!.Machine != Environment.MachineName

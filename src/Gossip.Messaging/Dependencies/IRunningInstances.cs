@@ -1,49 +1,87 @@
 namespace Gossip.Messaging.Dependencies;
 
-/// <summary>What a registry knows of instances that do not answer. Answers immediately, on any thread.</summary>
+/// <summary>
+/// What this instance last read from the registry: a shared folder or database in which each running instance renews an entry every
+/// few seconds. It shows whether an instance that does not answer still runs. Every member returns immediately, on any thread.
+/// </summary>
 internal interface IRunningInstances
 {
-    /// <summary>Why a new instance must not take itself for the first; <see langword="null"/> if nothing speaks against that.</summary>
+    /// <summary>
+    /// Why the registry keeps this new instance from being ready, as a text for the operator: it has not read the registry yet, or
+    /// has not joined the instances that are registered there. It must not assume then that it is the first instance, and start
+    /// without their data. <see langword="null"/> if the registry has no objection.
+    /// </summary>
     string? NotReadyReason { get; }
 
-    /// <summary>Whether this instance has renewed its entry so lately that no other can take it for gone.</summary>
+    /// <summary>
+    /// Whether this instance has renewed its own registry entry so recently that no other instance can consider it expired.
+    /// </summary>
     bool IsListed { get; }
 
-    /// <summary>After this time without a renewal, an entry is deleted.</summary>
+    /// <summary>
+    /// How long an entry stays in the registry without a renewal before it is deleted. It counts as expired much earlier.
+    /// </summary>
     TimeSpan Expiry { get; }
 
-    /// <summary>How often this instance's entry has expired, counting the present time, and whether it is expired now.</summary>
+    /// <summary>
+    /// How many times this instance's own registry entry has expired for lack of renewal, and whether it is expired now. The count
+    /// includes a current expiry. While the entry is expired, new instances can start without knowing of this one.
+    /// </summary>
     (int Count, bool IsExpired) Lapses => default;
 
-    /// <summary>The names of the other instances whose entries are alive.</summary>
+    /// <summary>The names of all other instances whose registry entries have not expired.</summary>
     IEnumerable<string> Names => [];
 
-    /// <summary>Those of them that came before this instance or have succeeded those, unless it may be ready without them.</summary>
+    /// <summary>
+    /// The names of the live instances that a new instance has to join before it is ready, because they may have the data. These are
+    /// the instances that were registered before it. Until it has once been ready alone, they also include later ones that may have
+    /// taken over the data. Empty if the registry has no say in readiness.
+    /// </summary>
     IEnumerable<string> Elders => [];
 
-    /// <summary>Those of the <see cref="Names"/> that may have got the data of others.</summary>
+    /// <summary>
+    /// The names of the other live instances that may hold the cluster's data, and so the last writes of a silent peer. These are the
+    /// instances whose entries say that the registry has let them become ready. Just after an instance has removed its entry, all
+    /// live ones count, because its successor's entry may not say so yet. No silent peer is dropped from a quorum while one of them
+    /// has no link with this instance.
+    /// </summary>
     IEnumerable<string> Heirs => [];
 
-    /// <summary>Returns <see langword="false"/> only if the instance has stopped renewing its entry, and no other runs that may have taken over its data.</summary>
+    /// <summary>
+    /// Returns whether the named instance, or a successor with its data, may still be running. It is <see langword="false"/> only if
+    /// this instance's own entry is current, the named instance's entry has expired, and this one reaches every live instance that
+    /// may have taken over the data.
+    /// </summary>
     bool MayBeRunning(string name);
 
-    /// <summary>Says what an instance has done with its entry since a moment, as far as this one has seen that.</summary>
-    /// <param name="name">The instance.</param>
+    /// <summary>
+    /// Returns whether an instance has renewed its registry entry since a moment in the past, or has let it expire, as far as this
+    /// instance has seen. A renewal disproves that the instance had crashed or paused at that moment.
+    /// </summary>
+    /// <param name="name">The name of the instance.</param>
     /// <param name="ago">How long ago the moment was.</param>
     EntryNews NewsOf(string name, TimeSpan ago) => MayBeRunning(name) ? EntryNews.None : EntryNews.Expired;
 
-    /// <summary>Sets whether the next renewals of this instance's entry say that it has no vote.</summary>
+    /// <summary>
+    /// Sets whether this instance's registry entry says, from its next renewal on, that the instance neither votes nor serves. The
+    /// others then need not count it in their quorums again, although its renewals show that it runs.
+    /// </summary>
     void Abstain(bool abstains)
     {
     }
 }
 
-/// <summary>What has become of an entry.</summary>
+/// <summary>What another instance has done with its registry entry since a given moment: renewed it, or let it expire.</summary>
 internal enum EntryNews
 {
-    /// <summary>It is too early to say, or its instance abstains.</summary>
+    /// <summary>
+    /// Nothing follows from the entry: it is too early to say, or the entry says that its instance neither votes nor serves.
+    /// </summary>
     None,
 
+    /// <summary>The instance has renewed its entry since the moment, so it was still running.</summary>
     Renewed,
+
+    /// <summary>The instance's entry has expired or was removed, so the registry no longer lists it as running.</summary>
     Expired,
 }

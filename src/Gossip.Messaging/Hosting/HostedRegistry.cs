@@ -3,7 +3,7 @@ using Gossip.Messaging.Dependencies;
 
 namespace Gossip.Messaging.Hosting;
 
-/// <summary>Shows the host's registry to the quorums.</summary>
+/// <summary>Adapts the host's view of the registry of running instances to the interface that the quorums use.</summary>
 internal sealed class HostedRegistry(RegistryView view) : IRunningInstances
 {
     public string? NotReadyReason => view.NotReadyReason;
