@@ -1,6 +1,9 @@
 namespace Gossip.Messaging.Links;
 
-/// <summary>Tells the operator which members half work. One loop changes it, and any thread may read it.</summary>
+/// <summary>
+/// Finds unstable members: those that keep crashing, keep losing their link, or often answer late. It logs a warning about each, and
+/// lists them for the statistics. One loop changes it, and any thread may read it.
+/// </summary>
 internal sealed class BadMembers(MessengerContext context, Peers peers)
 {
     private const string Crashes = "Its process crashes again and again.";
@@ -8,19 +11,27 @@ internal sealed class BadMembers(MessengerContext context, Peers peers)
     private const string AnswersLate = "Its answers to this instance are often lost or late.";
     private const string ReachesFew = "It is this instance, which has no steady link with most of the others.";
 
+    /// <summary>
+    /// The least time between two warnings about one member. An unreachable peer also counts as possibly running for this long.
+    /// </summary>
     private static readonly TimeSpan BetweenWarnings = TimeSpan.FromMinutes(10);
 
-    /// <summary>Stands for this instance in <see cref="_warned"/>.</summary>
+    /// <summary>
+    /// The key under which <see cref="_warned"/> records a warning about this instance itself. It counts no failures.
+    /// </summary>
     private readonly FailureStreak _self = new();
 
-    /// <summary>When each member was last named. Its streak identifies it, because a restart can change its name.</summary>
+    /// <summary>
+    /// The timestamp of the last warning about each unstable member. The key is the member's failure counter, which outlives a
+    /// restart, whereas its name may change.
+    /// </summary>
     private readonly Dictionary<FailureStreak, long> _warned = [];
     private volatile KeyValuePair<string, string>[] _current = [];
 
     /// <inheritdoc cref="MessengerStatistics.UnstableMembers"/>
     public IReadOnlyList<KeyValuePair<string, string>> Current => _current;
 
-    /// <summary>Looks at the peers again, and warns of those that were not named lately.</summary>
+    /// <summary>Updates the list of unstable members, and logs a warning for each that has had none in the last ten minutes.</summary>
     public void Check()
     {
         foreach ((FailureStreak member, long warned) in _warned)
@@ -46,7 +57,7 @@ internal sealed class BadMembers(MessengerContext context, Peers peers)
     {
         List<BadMember> found = [];
         int running = 0;
-        int sound = 0;
+        int healthy = 0;
         foreach (IGrouping<FailureStreak, Peer> processes in peers.All.GroupBy(peer => peer.Failures))
         {
             Peer latest = processes.Last();
@@ -57,25 +68,25 @@ internal sealed class BadMembers(MessengerContext context, Peers peers)
             }
             else
             {
-                sound += IsSound(latest) ? 1 : 0;
+                healthy += IsHealthy(latest) ? 1 : 0;
             }
         }
 
         // To the member with the bad network, all others look bad.
         List<BadMember> crashing = found.FindAll(bad => bad.Symptom == Crashes);
-        if (found.Count - crashing.Count > Math.Max(1, sound))
+        if (found.Count - crashing.Count > Math.Max(1, healthy))
         {
             return [.. crashing, new BadMember(_self, context.Name, ReachesFew)];
         }
 
-        // Without a sound peer for comparison, it is too early to blame another member's network.
-        return sound > 0 || running <= 1 ? found : found.FindAll(bad => bad.Symptom == Crashes || _warned.ContainsKey(bad.Streak));
+        // Without a healthy peer for comparison, it is too early to blame another member's network.
+        return healthy > 0 || running <= 1 ? found : found.FindAll(bad => bad.Symptom == Crashes || _warned.ContainsKey(bad.Streak));
     }
 
     private bool MayRun(Peer peer) => peer.End is null
         || (peer is { End: PeerEnd.OutOfReach, Since: { } since } && context.Time.GetElapsedTime(since) < BetweenWarnings);
 
-    private bool IsSound(Peer peer) => peer is { Connection: not null, Contact.Steadiness: { HasLapsed: false, IsLate: false } }
+    private bool IsHealthy(Peer peer) => peer is { Connection: not null, Contact.Steadiness: { HasLapsed: false, IsLate: false } }
         && !peer.Failures.IsOpen(context.Time.GetTimestamp());
 
     private string? FindSymptom(Peer peer, int crashes)

@@ -3,40 +3,58 @@ using Gossip.Pings;
 namespace Gossip.Messaging.Links;
 
 /// <summary>
-/// What a peer's silence means, judged once for the process. Each side asks the other for a lease again and again, and a peer that no
-/// longer answers is paused, ended, given up, or just out of touch. Times are ticks of a <see cref="RunningClock"/>. Guarded by the lock of
-/// the leases.
+/// Tracks the leases between this process and one peer, and what the peer's silence means, once for all quorums. Each side keeps
+/// asking the other for a lease: a short promise that the granter confirms no write without the holder. A peer that stops answering
+/// is found paused or ended, is given up after a timeout, or just has no lease. Times are ticks of a <see cref="RunningClock"/>.
+/// Guarded by the lock of the lease manager.
 /// </summary>
 internal sealed class Contact
 {
-    /// <summary>How often a process checks that it runs. Every second beat asks for leases.</summary>
+    /// <summary>
+    /// The interval of the heartbeat loop, in which this process checks that it has not stalled. Every second heartbeat requests
+    /// leases from the peers.
+    /// </summary>
     public const long Beat = 100 * TimeSpan.TicksPerMillisecond;
 
-    /// <summary>How long an answer holds, from its question on. A process that has not run for half of this has stalled.</summary>
+    /// <summary>
+    /// How long a lease from a peer is valid, counted from the moment at which it was requested. A process that has not run for half
+    /// of this time counts as having stalled.
+    /// </summary>
     public const long Lease = 750 * TimeSpan.TicksPerMillisecond;
 
     /// <summary>
-    /// A stall of this length is a pause, and costs the vote. It is a second, and the beat before it. Without
-    /// <see cref="Abilities.Stalls"/>, every stall is a pause.
+    /// If a process does not run for at least this long, that is a pause, and it loses its vote in the quorums. A shorter gap is only
+    /// a stall. The value is a second, and the heartbeat before it. For a peer without <see cref="Abilities.Stalls"/>, every stall is
+    /// a pause.
     /// </summary>
     public const long Stall = 1250 * TimeSpan.TicksPerMillisecond;
 
-    /// <summary>How long one round of knocks takes. A process that ignores it knows afterwards that it has stalled.</summary>
+    /// <summary>
+    /// How long one round of probes takes, in which a silent peer is pinged on new connections to see whether it is paused. It is
+    /// long enough that a process which misses a whole round notices afterwards that it has stalled.
+    /// </summary>
     public const long Round = 3 * Lease / 4;
 
-    /// <summary>After this silence a peer is given up, unless a registry says that it may be running.</summary>
+    /// <summary>
+    /// After a peer has been silent for this long, it is given up: the quorums stop counting it and waiting for it. That does not
+    /// happen while the registry of running instances says that it may be running.
+    /// </summary>
     public const long Patience = 15 * TimeSpan.TicksPerSecond;
 
     /// <summary>
-    /// After this silence, a peer is about to give this process up if the registry no longer lists it. The rest is for leases to end.
+    /// After this long without contact, this process must expect that the peer is about to drop it from the quorum, if the registry
+    /// no longer lists this process. It is two leases shorter than the peer's timeout, so that leases can expire first.
     /// </summary>
     public const long Overdue = Patience - (2 * Lease);
 
-    /// <summary>In a longer pause, this process's entry in the registry may have expired.</summary>
+    /// <summary>
+    /// If this process is paused for longer than this, its entry in the registry of running instances may have expired meanwhile.
+    /// </summary>
     public const long LongPause = Patience / 2;
 
     /// <summary>
-    /// The membership keeps a silent member for longer than this, and no newcomer becomes ready without a link with each member.
+    /// For how long after the last contact a peer cannot have continued with instances that this process does not know. The
+    /// membership keeps a silent member for longer than this, and no new instance becomes ready without a link with each member.
     /// </summary>
     private const long Sight = 4 * Lease;
 
@@ -50,40 +68,74 @@ internal sealed class Contact
     private bool _hadLease;
     private bool _hasYielded;
 
-    /// <summary>The <see cref="RunningClock.Awake"/> at which it was last granted a lease.</summary>
-    private long _granted;
+    /// <summary>
+    /// When this process last granted the peer a lease, in time that excludes its own pauses (<see cref="RunningClock.Awake"/>).
+    /// </summary>
+    private long _lastGrantSent;
 
-    /// <summary>The <see cref="RunningClock.Awake"/> at which it last answered.</summary>
-    private long _answered;
+    /// <summary>
+    /// When the peer last answered a lease request, in time that excludes this process's pauses (<see cref="RunningClock.Awake"/>).
+    /// </summary>
+    private long _lastGrantReceived;
 
-    /// <summary>When it asked last on its present link, by its own clock.</summary>
-    private long? _lastQuestion;
+    /// <summary>
+    /// When the peer sent its latest lease request on the current link, by its own clock. A long gap between two shows that it
+    /// stalled.
+    /// </summary>
+    private long? _lastRequestOfPeer;
 
-    /// <summary>Until then, stalls can explain that it has given no further lease.</summary>
-    private long _lateUntil;
+    /// <summary>
+    /// The time until which the peer can still count as responsive although its lease to this process has expired, because a short
+    /// stall of either process could explain the missing renewal.
+    /// </summary>
+    private long _responsiveUntil;
 
-    /// <summary>When its last connection ended. Once its end is found: from when on it has not served.</summary>
+    /// <summary>
+    /// When the peer's last link ended. Once the peer is proved to have ended, it is the time from which it has certainly not served.
+    /// </summary>
     private long _stopped;
 
-    /// <summary>The time in which it has ignored one knock after the other, since it was last heard.</summary>
-    private (long From, long To)? _ignored;
+    /// <summary>
+    /// The period in which the peer's machine accepted every probe connection and its process answered none, which suggests a pause.
+    /// It is cleared when the peer is heard again.
+    /// </summary>
+    private (long From, long To)? _ignoredProbes;
 
-    /// <summary>The same beginning, if its link has ended during those knocks.</summary>
+    /// <summary>
+    /// When the peer began to leave probe connections unanswered, if its link then closed during or just after those probes. It was
+    /// probably stalled from then until its end. <see langword="null"/> otherwise.
+    /// </summary>
     private long? _ignoredBeforeEnd;
 
-    /// <summary>The <see cref="RunningClock.Awake"/> until which this process may yet find that the link has ended in a stall.</summary>
-    private long _uncheckedUntil;
+    /// <summary>
+    /// After a stall of this process, the time (<see cref="RunningClock.Awake"/>) until which it must assume that its machine may
+    /// have closed the link with the peer unnoticed. An answer to a new lease request resets it to 0.
+    /// </summary>
+    private long _linkInDoubtUntil;
 
-    /// <summary>An answer to an earlier question is no lease, because it may have excused this process since.</summary>
+    /// <summary>
+    /// When this process last continued after a pause that cost it the peer's lease. Grants for requests from before that time are
+    /// ignored, because the peer may have left this process out of its quorum since.
+    /// </summary>
     private long _resumed;
 
-    /// <summary>Equals <see cref="Heard"/> while the last sign came from another instance.</summary>
+    /// <summary>
+    /// The time of the last second-hand report that the peer runs. It equals <see cref="Heard"/> as long as the latest sign of life
+    /// came from another instance, and not from the peer itself.
+    /// </summary>
     private long _heardOf;
 
-    /// <summary>Whether it shares something, and has never served. Can be read from any thread.</summary>
+    /// <summary>
+    /// Whether the peer is a newcomer that has never served: it has sent status messages for a quorum (a map or a job), and none of
+    /// them said that it votes. Can be read from any thread.
+    /// </summary>
     public bool IsNew => _isNew;
 
-    /// <summary>What <see cref="MayFindVanished"/> said at the last beat or grant. Can be read from any thread.</summary>
+    /// <summary>
+    /// Whether the link must be closed with an announcement, because the peer got a lease so recently that it would take a sudden
+    /// close for a crash of this process. It caches <see cref="MayFindVanished"/> at each heartbeat and grant. Can be read from any
+    /// thread.
+    /// </summary>
     public bool NeedsNotice => _needsNotice;
 
     public Steadiness Steadiness { get; } = new();
@@ -91,45 +143,60 @@ internal sealed class Contact
     public Distance Distance { get; } = new();
 
     /// <summary>
-    /// The <see cref="RunningClock.Awake"/> at which it last answered a packet. That only puts off giving it up. It does not end the
-    /// silence, which both ends have to measure alike.
+    /// When the peer last answered a UDP ping (<see cref="RunningClock.Awake"/>). That only postpones dropping it from the quorums.
+    /// It does not reset the time for which the peer counts as silent, which both sides have to measure alike.
     /// </summary>
     public long Pinged { get; set; }
 
-    /// <summary>When this process asked last.</summary>
+    /// <summary>When this process last sent the peer a lease request.</summary>
     public long Asked { get; set; }
 
-    /// <summary>The end of its lease to this process.</summary>
+    /// <summary>When the lease expires that the peer has granted to this process.</summary>
     public long HeldUntil { get; private set; }
 
-    /// <summary>The end of this process's lease to it, which is never earlier than the end that it knows.</summary>
+    /// <summary>
+    /// When the lease expires that this process has granted to the peer. It is counted from the arrival of the request, so it never
+    /// expires earlier here than the peer believes.
+    /// </summary>
     public long GrantedUntil { get; private set; }
 
-    /// <summary>The <see cref="RunningClock.Awake"/> of the last sign that it runs.</summary>
+    /// <summary>
+    /// When the last sign of life from the peer came, in time that excludes this process's pauses (<see cref="RunningClock.Awake"/>).
+    /// </summary>
     public long Heard { get; private set; }
 
-    /// <summary>The <see cref="RunningClock.Now"/> of the same.</summary>
+    /// <summary>
+    /// When the last sign of life from the peer came, in time that includes this process's pauses (<see cref="RunningClock.Now"/>).
+    /// </summary>
     public long HeardAt { get; private set; }
 
-    /// <summary>Whether it has sent nothing for a lease. Can be read from any thread.</summary>
+    /// <summary>Whether the peer has sent nothing for as long as a lease lasts (750 ms). Can be read from any thread.</summary>
     public bool IsSilent { get => _isSilent; set => _isSilent = value; }
 
-    /// <summary>The <see cref="Connection.LastHeard"/> that was seen last.</summary>
+    /// <summary>
+    /// The link's timestamp of its last received bytes (<see cref="Connection.LastHeard"/>), as the last heartbeat saw it. A
+    /// different value on the link shows that the peer has sent something since.
+    /// </summary>
     public long LastArrival { get; set; }
 
-    /// <summary>How far its clock is ahead, by its latest question.</summary>
+    /// <summary>How many ticks the peer's clock is ahead of this process's, estimated from the time in its latest lease request.</summary>
     public long Lead { get; private set; }
 
-    /// <summary>Counts its connections, so that a sign from before the latest is not used.</summary>
+    /// <summary>
+    /// How many links this peer has had. A probe remembers the number, and its result is discarded if a newer link has begun since.
+    /// </summary>
     public int Links { get; private set; }
 
     /// <inheritdoc cref="Evidence.Outgoing"/>
     public Route? Outgoing { get; set; }
 
-    /// <summary>Whether either side has <see cref="MessengerOptions.BehindProxy"/>.</summary>
+    /// <summary>
+    /// Whether this instance or the peer is configured as being behind a proxy (<see cref="MessengerOptions.BehindProxy"/>). A closed
+    /// or refused connection then proves nothing about the peer.
+    /// </summary>
     public bool IsProxyDeclared { get; private set; }
 
-    /// <summary>When the <c>ProxyDetector</c> may try next.</summary>
+    /// <summary>The earliest time for the next attempt to find out whether new connections to the peer go through a proxy.</summary>
     public long RouteDue { get; set; }
 
     /// <inheritdoc cref="Evidence.IsVoter"/>
@@ -137,33 +204,64 @@ internal sealed class Contact
 
     public Evidence Evidence => new(Outgoing, _link, _linkEnd, _hadLease, IsVoter) { IsLinkOpaque = _isLinkOpaque };
 
-    /// <summary>When its machine first refused a connection since the last one was lost. The verdict takes a moment longer.</summary>
+    /// <summary>
+    /// When the peer's machine first refused a connection after the link was lost. It is used as the time of the crash, because the
+    /// verdict that the peer has ended comes a moment later.
+    /// </summary>
     public long? FirstRefusal { get; set; }
 
-    /// <summary>What is known of its end.</summary>
+    /// <summary>
+    /// What the evidence has proved about the end of the peer's process since its latest link began: nothing, that it has ended, or
+    /// that it has vanished (has ended, or else does not serve).
+    /// </summary>
     public Finding End { get; private set; }
 
-    /// <summary>When it was found ended or paused, until a registry has confirmed or refuted that. Without one, for a beat.</summary>
+    /// <summary>
+    /// When the peer was declared ended or paused, as long as the registry of running instances has neither confirmed nor disproved
+    /// that; otherwise <see langword="null"/>. Without a registry, the next heartbeat clears it.
+    /// </summary>
     public long? Presumed { get; set; }
 
-    /// <summary>Whether the signs have been wrong since its last connection began.</summary>
+    /// <summary>
+    /// Whether a verdict that the peer had ended or paused has been withdrawn since its latest link began. Further signs of its end
+    /// are then ignored, unless another process takes its address.
+    /// </summary>
     public bool IsRefuted { get; private set; }
 
-    /// <summary>When the last round of knocks began, if it is known to be paused.</summary>
+    /// <summary>
+    /// If the peer's process is known to be paused, the time at which the last round of unanswered probes began; otherwise
+    /// <see langword="null"/>.
+    /// </summary>
     public long? Paused { get; set; }
 
-    /// <summary>Whether the wait for it is over, although its end is not known.</summary>
+    /// <summary>
+    /// Whether the peer has been silent for so long that the quorums no longer count it or wait for it, without proof that it has
+    /// ended.
+    /// </summary>
     public bool IsGivenUp { get; set; }
 
-    /// <summary>The <see cref="Heard"/> of the silence that the detector of pauses looks into, if it does.</summary>
+    /// <summary>
+    /// While the peer is being probed for a pause, the time at which it had last been heard when the probe began
+    /// (<see cref="Heard"/>); otherwise <see langword="null"/>. It prevents a second probe for the same silence.
+    /// </summary>
     public long? Probed { get; set; }
 
-    /// <summary>Whether it has <see cref="Abilities.Stalls"/>.</summary>
+    /// <summary>
+    /// Whether the peer's version tells a short stall of a process from a pause, so that a short stall costs neither side its vote
+    /// (<see cref="Abilities.Stalls"/>).
+    /// </summary>
     public bool ToleratesStalls { get; private set; }
 
-    /// <summary>For this long after its lease, the closing of its link is still evidence. That covers a stall of either side.</summary>
+    /// <summary>
+    /// For how long after a lease has expired a closed link is still treated as closed during the lease, and so as evidence of a
+    /// crash. That covers a stall of either side.
+    /// </summary>
     private long Grace => ToleratesStalls ? Lease : 0;
 
+    /// <summary>
+    /// Records a new link with the peer: it notes the link's route and the peer's abilities, and forgets any verdict that the peer
+    /// has ended.
+    /// </summary>
     public void Link(Connection connection, bool isBehindProxy)
     {
         IsProxyDeclared = isBehindProxy || connection.Abilities.HasFlag(Abilities.BehindProxy);
@@ -175,32 +273,38 @@ internal sealed class Contact
         Outgoing = IsProxyDeclared ? Route.Proxied : connection.IsDialled || _link == Route.Untold ? _link : null;
         RouteDue = 0;
         Asked = 0;
-        _lastQuestion = null;
+        _lastRequestOfPeer = null;
         End = Finding.None;
         Presumed = null;
         IsRefuted = false;
     }
 
-    /// <summary>It has asked for a lease, at a time of its own clock.</summary>
+    /// <summary>
+    /// Records that this process grants the peer a lease, for a request that the peer sent at the given time of its own clock. A long
+    /// gap since its previous request is noted as a stall of the peer.
+    /// </summary>
     public void Grant(RunningClock clock, long asked)
     {
         GrantedUntil = clock.Now + Lease;
-        _granted = clock.Awake;
+        _lastGrantSent = clock.Awake;
         _needsNotice = true;
         Lead = asked - clock.Now;
 
-        // A network delays questions, but only a stall leaves some out.
-        if (asked - _lastQuestion > Lease / 2)
+        // A network delays lease requests, but only a stall leaves some out.
+        if (asked - _lastRequestOfPeer > Lease / 2)
         {
             NoteStall(clock);
         }
 
-        _lastQuestion = asked;
+        _lastRequestOfPeer = asked;
     }
 
-    /// <summary>Called with each beat.</summary>
+    /// <summary>
+    /// Called with each heartbeat. It updates whether closing the link needs an announcement, and records whether the peer keeps its
+    /// lease renewed, in order to detect a bad network path.
+    /// </summary>
     /// <param name="clock">The clock.</param>
-    /// <param name="isAsked">Whether this process asks it for leases.</param>
+    /// <param name="isAsked">Whether this process requests leases from the peer.</param>
     public void Follow(RunningClock clock, bool isAsked)
     {
         _needsNotice = MayFindVanished(clock);
@@ -211,7 +315,10 @@ internal sealed class Contact
         }
     }
 
-    /// <summary>It has answered a question of that time.</summary>
+    /// <summary>
+    /// Records that the peer has granted the lease which this process requested at the given time, and extends the lease accordingly.
+    /// A grant for a request from before a pause of this process is ignored.
+    /// </summary>
     public void Hold(RunningClock clock, long asked)
     {
         if (asked < _resumed || asked > clock.Now)
@@ -220,26 +327,29 @@ internal sealed class Contact
         }
 
         HeldUntil = Math.Max(HeldUntil, asked + Lease);
-        _answered = clock.Awake;
+        _lastGrantReceived = clock.Awake;
         Steadiness.NoteAnswer(clock.Now - asked);
         if (ToleratesStalls && HeldUntil > clock.Now)
         {
-            _lateUntil = HeldUntil + Stall;
+            _responsiveUntil = HeldUntil + Stall;
         }
 
         if (asked >= clock.Resumed)
         {
-            _uncheckedUntil = 0;
+            _linkInDoubtUntil = 0;
         }
     }
 
-    /// <summary>This process has not run since a time.</summary>
+    /// <summary>
+    /// Records that this process continues after not having run since the given time. If the gap was long enough to be a pause, the
+    /// lease from the peer is dropped. If the peer held a lease, the link is in doubt until the peer answers again.
+    /// </summary>
     public void Resume(RunningClock clock, long since)
     {
         NoteStall(clock);
         if (ToleratesStalls && GrantedUntil + Grace > since)
         {
-            _uncheckedUntil = clock.Awake + Lease;
+            _linkInDoubtUntil = clock.Awake + Lease;
         }
 
         if (!ToleratesStalls || clock.Now - since >= Stall)
@@ -250,17 +360,19 @@ internal sealed class Contact
     }
 
     /// <inheritdoc cref="Observation.MayHaveLostLink"/>
-    public bool MayHaveLostLink(RunningClock clock) => clock.Awake < _uncheckedUntil;
+    public bool MayHaveLostLink(RunningClock clock) => clock.Awake < _linkInDoubtUntil;
 
     /// <summary>
-    /// Whether it could take the end of the link for this process's end. The machine may have ended the link before a stall of this
-    /// process, or half a lease before the process noticed.
+    /// Returns whether the peer got a lease from this process so recently that it could take a closed link for a crash of this
+    /// process. The margin allows for a machine that closed the link before a stall of this process, or half a lease before the
+    /// process noticed.
     /// </summary>
-    public bool MayFindVanished(RunningClock clock) => clock.Awake - _granted < (3 * Lease / 2) + Grace;
+    public bool MayFindVanished(RunningClock clock) => clock.Awake - _lastGrantSent < (3 * Lease / 2) + Grace;
 
     /// <summary>
-    /// Whether to look into its silence now. Only knocks that begin during its lease can excuse it. A peer whose answers are merely late
-    /// gets none after that, because they would slow it down further.
+    /// Returns whether to start probing the peer now, to see whether it is paused. The quorum can leave a paused peer out only if the
+    /// probes began while its lease to this process was valid, so they start when a quiet peer's lease is about to expire. After
+    /// that, only a peer that sends nothing at all is probed: one whose grants are merely late would be slowed down further.
     /// </summary>
     public bool NeedsProbe(RunningClock clock)
     {
@@ -278,21 +390,28 @@ internal sealed class Contact
         return Probed != Heard && silence >= Lease / 2;
     }
 
-    /// <summary>It has ignored all knocks since a time, the last one until now.</summary>
-    public void Ignore(long since, long now) => _ignored = (since, now);
+    /// <summary>
+    /// Records that the peer's machine has accepted all probe connections from the given time until now, and its process has answered
+    /// none.
+    /// </summary>
+    public void Ignore(long since, long now) => _ignoredProbes = (since, now);
 
-    /// <summary>Its connection has ended.</summary>
-    /// <returns>Whether this process has to give up its vote.</returns>
+    /// <summary>
+    /// Records that the link with the peer has ended, which side closed it, and whether this process still held the peer's lease.
+    /// </summary>
+    /// <returns>
+    /// Whether this process has to stop voting, because its own side aborted the link and the peer may take that for a crash.
+    /// </returns>
     public bool Lose(LinkEnd end, RunningClock clock)
     {
         _stopped = clock.Now;
         _linkEnd = IsProxyDeclared && end == LinkEnd.There ? LinkEnd.Unknown : end;
         FirstRefusal = null;
-        _uncheckedUntil = 0;
+        _linkInDoubtUntil = 0;
 
-        // After the last knock, it may have run again. But it has not had its vote back yet: see MayHaveLostLink.
-        bool wasStalled = ToleratesStalls && _linkEnd == LinkEnd.There && clock.Now < _ignored?.To + Round;
-        _ignoredBeforeEnd = wasStalled ? _ignored?.From : null;
+        // After the last probe, it may have run again. But it has not had its vote back yet: see MayHaveLostLink.
+        bool wasStalled = ToleratesStalls && _linkEnd == LinkEnd.There && clock.Now < _ignoredProbes?.To + Round;
+        _ignoredBeforeEnd = wasStalled ? _ignoredProbes?.From : null;
         _hadLease = wasStalled || HeldUntil + Grace > clock.Now;
         _hasYielded = Evidence.MustYield && MayFindVanished(clock);
         if (_hasYielded)
@@ -303,7 +422,10 @@ internal sealed class Contact
         return _hasYielded;
     }
 
-    /// <summary>Returns what a sign of its end proves, and keeps that.</summary>
+    /// <summary>
+    /// Returns what an observation, such as a refused connection, proves about the end of the peer's process. If that is more than
+    /// was known, it is stored, with the time from which the peer has not served.
+    /// </summary>
     public Finding Judge(Sign sign, long now)
     {
         Finding finding = IsRefuted && sign != Sign.Replaced ? Finding.None : Evidence.Judge(sign);
@@ -320,7 +442,7 @@ internal sealed class Contact
         return finding;
     }
 
-    /// <summary>It is, or may be, running after all.</summary>
+    /// <summary>Withdraws the verdict that the peer has ended or is paused, because it is running after all, or may be.</summary>
     public void Refute()
     {
         End = Finding.None;
@@ -329,6 +451,7 @@ internal sealed class Contact
         IsRefuted = true;
     }
 
+    /// <summary>Records a sign of life from the peer itself, so that it no longer counts as silent, paused or given up.</summary>
     public void Hear(RunningClock clock)
     {
         NoteRunning(clock);
@@ -336,14 +459,20 @@ internal sealed class Contact
         Steadiness.Hear(clock.Awake);
     }
 
-    /// <summary>It has told its status in one of the groups that it shares.</summary>
+    /// <summary>
+    /// Records a status message from the peer for one of its quorums. The peer counts as a newcomer until such a message says that it
+    /// votes.
+    /// </summary>
     public void HearStatus(bool isVoting)
     {
         _hasVoted |= isVoting;
         _isNew = !_hasVoted;
     }
 
-    /// <summary>Another instance says that it reaches this peer. Just after the peer has stopped, that may be old news.</summary>
+    /// <summary>
+    /// Records another instance's report that it reaches this peer, as a sign of life. The report is ignored if the peer itself was
+    /// heard within the last 3 s, because just after the peer has stopped, it may be out of date.
+    /// </summary>
     public void HearOf(RunningClock clock)
     {
         if (clock.Awake - Heard > Sight || _heardOf == Heard)
@@ -353,6 +482,9 @@ internal sealed class Contact
         }
     }
 
+    /// <summary>
+    /// Returns an immutable snapshot of the leases with the peer and of whether its process runs, for the rules of the quorum.
+    /// </summary>
     public Observation Observe(PeerEnd? end, RunningClock clock)
     {
         // The membership soon drops an instance that looks like an ended container.
@@ -366,7 +498,7 @@ internal sealed class Contact
         };
         return new Observation(HeldUntil, GrantedUntil, presence, Paused ?? _stopped, clock.Now - HeardAt, IsGivenUp)
         {
-            StalledAt = presence == Presence.Paused ? _ignored?.From : _ignoredBeforeEnd,
+            StalledAt = presence == Presence.Paused ? _ignoredProbes?.From : _ignoredBeforeEnd,
             HasSaidGoodbye = end == PeerEnd.Goodbye,
             IsUnlinked = _linkEnd != LinkEnd.None,
             ToleratesStalls = ToleratesStalls,
@@ -377,9 +509,13 @@ internal sealed class Contact
         };
     }
 
+    /// <summary>
+    /// Returns whether this process and the peer each hold an unexpired lease from the other, and the peer is not known to be paused.
+    /// </summary>
     public bool IsInTouch(long now) => HeldUntil > now && GrantedUntil > now && Paused is null;
 
-    private bool IsResponsive(RunningClock clock) => clock.Now < _lateUntil && clock.Awake - Math.Min(_granted, _answered) < Lease;
+    private bool IsResponsive(RunningClock clock) =>
+        clock.Now < _responsiveUntil && clock.Awake - Math.Min(_lastGrantSent, _lastGrantReceived) < Lease;
 
     private void NoteStall(RunningClock clock)
     {
@@ -390,21 +526,21 @@ internal sealed class Contact
     private void DropLease(long time)
     {
         HeldUntil = Math.Min(HeldUntil, time);
-        _lateUntil = 0;
+        _responsiveUntil = 0;
     }
 
     private void NoteRunning(RunningClock clock)
     {
         if (Paused is not null)
         {
-            NoteStall(clock); // a long pause ends the link, so no gap between its questions shows it
+            NoteStall(clock); // a long pause ends the link, so no gap between its lease requests shows it
         }
 
         Heard = clock.Awake;
         HeardAt = clock.Now;
         Paused = null;
         IsGivenUp = false;
-        _ignored = null;
+        _ignoredProbes = null;
         _ignoredBeforeEnd = null;
     }
 }

@@ -1,42 +1,51 @@
 namespace Gossip.Messaging.Links;
 
 /// <summary>
-/// Tells a peer that is too far away from one that is late at times. No answer can be faster than the path allows, and on a long path
-/// many take about that time. The answers of a busy machine scatter. Times are ticks of a <see cref="RunningClock"/>. Guarded by the lock
-/// of the leases.
+/// Detects a peer whose network round trip is too long for the guarantees, so that a warning can be logged. It tells such a peer from
+/// one that is only late at times: on a long path, many round trips are close to the fastest, whereas those of a busy machine
+/// scatter. Times are ticks of a <see cref="RunningClock"/>. Guarded by the lock of the lease manager.
 /// </summary>
 internal sealed class Distance
 {
     /// <summary>
-    /// The longest round trip with which all guarantees hold. A pause is found only if a connection opens within a third of a
-    /// <see cref="Contact.Round"/>.
+    /// The longest network round trip to a peer with which all guarantees hold. A paused peer is detected only if a connection to it
+    /// opens within a third of a round of probes (<see cref="Contact.Round"/>).
     /// </summary>
     public const long Limit = 180 * TimeSpan.TicksPerMillisecond;
 
-    /// <summary>For a peer that has never answered within the limit. These take about 3 s at 300 ms.</summary>
+    /// <summary>
+    /// How many similar round trips above the limit show that a peer is too far away, if it has never answered within the limit. They
+    /// take about 3 s at 300 ms.
+    /// </summary>
     private const int RoundTripsAtFirst = 8;
 
-    /// <summary>For one that has, a spike is more likely than a longer path. These take 30 s at 300 ms.</summary>
+    /// <summary>
+    /// How many similar round trips above the limit show that a peer is too far away, if it has answered within the limit before.
+    /// More are needed then, because a spike is more likely than a longer path. They take 30 s at 300 ms.
+    /// </summary>
     private const int RoundTripsOnceNear = 75;
 
-    /// <summary>Round trips are alike if they differ by less than this factor.</summary>
+    /// <summary>Two round-trip times count as similar if they differ by less than this factor.</summary>
     private const double Spread = 1.1;
 
-    private int _needed = RoundTripsAtFirst;
+    private int _neededRoundTrips = RoundTripsAtFirst;
 
-    /// <summary>The number of round trips of this series that were like the fastest.</summary>
-    private int _alike;
+    /// <summary>How many round trips of the current series, which are all above the limit, took about as long as its fastest.</summary>
+    private int _similarRoundTrips;
     private long _fastest = long.MaxValue;
     private long _lastCounted;
 
-    /// <summary>The peer has answered a question.</summary>
-    /// <returns>The fastest round trip, if this answer completes a series in which all were beyond the limit.</returns>
+    /// <summary>Records the round trip of a lease request that the peer has just answered.</summary>
+    /// <returns>
+    /// The fastest round trip, if enough similar ones above the limit now show that the peer is too far away; otherwise
+    /// <see langword="null"/>.
+    /// </returns>
     public long? NoteAnswer(long asked, long now)
     {
         long roundTrip = now - asked;
         if (roundTrip <= Limit)
         {
-            _needed = RoundTripsOnceNear;
+            _neededRoundTrips = RoundTripsOnceNear;
             Restart();
             return null;
         }
@@ -48,14 +57,14 @@ internal sealed class Distance
 
         _fastest = Math.Min(_fastest, roundTrip);
 
-        // One fault delays all questions that are under way, so they count as one.
+        // One fault delays all requests that are under way, so they count as one.
         if (asked >= _lastCounted && roundTrip < _fastest * Spread)
         {
             _lastCounted = now;
-            _alike++;
+            _similarRoundTrips++;
         }
 
-        if (_alike < _needed)
+        if (_similarRoundTrips < _neededRoundTrips)
         {
             return null;
         }
@@ -65,10 +74,13 @@ internal sealed class Distance
         return fastest;
     }
 
-    /// <summary>Begins a new series. After a stall of either process, a busy machine can explain the earlier answers.</summary>
+    /// <summary>
+    /// Discards the slow round trips counted so far, and begins a new series. It is also called after either process has stalled,
+    /// because a busy machine can then explain the slow answers.
+    /// </summary>
     public void Restart()
     {
-        _alike = 0;
+        _similarRoundTrips = 0;
         _fastest = long.MaxValue;
     }
 }

@@ -4,33 +4,48 @@ using Gossip.Wiring;
 namespace Gossip.Messaging.Links;
 
 /// <summary>
-/// The rule for evidence: only a peer's own machine can say that the peer has ended or is paused. Everything else is silence. It has no
-/// clock, lock or I/O. The words in brackets name conditions of Quorum.pml.
+/// Decides whether what was observed of a silent peer proves that its process has ended or is paused. Only the peer's own machine can
+/// prove that, for example by refusing a connection. Anything else may be a network fault. It has no clock, lock or I/O. The words in
+/// brackets name conditions of the model Quorum.pml.
 /// </summary>
-/// <param name="Outgoing">How the connections that this instance opens reach the peer; <see langword="null"/> until that is known.</param>
-/// <param name="Link">How the latest link ran, whichever side opened it.</param>
-/// <param name="End">How that link ended.</param>
-/// <param name="HadLease">Whether this instance then held the peer's lease, or would have but for a stall.</param>
-/// <param name="IsVoter">Whether the two share something that needs a majority.</param>
+/// <param name="Outgoing">
+/// Whether the connections that this instance opens reach the peer directly or through a proxy; <see langword="null"/> until that is
+/// known.
+/// </param>
+/// <param name="Link">Whether the latest link with the peer was direct or went through a proxy, whichever side opened it.</param>
+/// <param name="End">Which side closed that link.</param>
+/// <param name="HadLease">Whether this instance held a lease from the peer when the link ended, or would have but for a stall.</param>
+/// <param name="IsVoter">Whether the peer is in a quorum with this instance, for a map or a job that needs a majority.</param>
 internal readonly record struct Evidence(Route? Outgoing, Route Link, LinkEnd End, bool HadLease, bool IsVoter)
 {
     /// <summary>
-    /// Whether the latest link ran on a stream of an unknown type. A transport whose streams share a connection ends them all when its
-    /// keep-alive fails, so a network partition then looks like a link that the peer has closed.
+    /// Whether the latest link ran on a custom transport's stream of an unknown type, so that its end proves nothing about the peer.
+    /// A transport whose streams share a connection ends them all when its keep-alive fails, so a network partition then looks like a
+    /// link that the peer has closed.
     /// </summary>
     public bool IsLinkOpaque { get; init; }
 
-    /// <summary>Whether the peer's machine has closed the link. [OwnAbortProvesNothing]</summary>
+    /// <summary>
+    /// Whether the peer's own machine has closed the link, rather than this machine, a proxy or a custom transport.
+    /// [OwnAbortProvesNothing]
+    /// </summary>
     public bool IsClosedByPeer => End == LinkEnd.There && Link != Route.Proxied && !IsLinkOpaque;
 
-    /// <summary>Whether the peer, if it still runs, has given up its vote: see <see cref="MustYield"/>.</summary>
+    /// <summary>
+    /// Whether the peer has certainly stopped voting and serving, even if it still runs. That is so if its machine closed a direct
+    /// link while this instance held its lease, because the peer then applies <see cref="MustYield"/> to itself.
+    /// </summary>
     public bool HasPeerYielded => End == LinkEnd.There && Link == Route.Direct && HadLease;
 
     /// <summary>
-    /// Whether this instance must give up its vote, if the peer holds its lease. To the peer, it looks like a container that has ended.
+    /// Whether this instance's own side has aborted a direct link. If the peer holds its lease, this instance must then stop voting
+    /// and serving: to the peer, it looks like a container that has ended, so the peer may continue without it.
     /// </summary>
     public bool MustYield => End == LinkEnd.Here && Link == Route.Direct;
 
+    /// <summary>
+    /// Converts the result of a ping on a new connection into a sign that the peer has ended; <see langword="null"/> if it is none.
+    /// </summary>
     public static Sign? SignOfEnd(Knock knock) => knock switch
     {
         Knock.Refused => Sign.Refused,
@@ -39,6 +54,7 @@ internal readonly record struct Evidence(Route? Outgoing, Route Link, LinkEnd En
         _ => null,
     };
 
+    /// <summary>Returns what an observation proves about the peer's process, given the route to it and how its last link ended.</summary>
     public Finding Judge(Sign sign) => sign switch
     {
         Sign.Replaced => Finding.Ended,
@@ -60,54 +76,74 @@ internal readonly record struct Evidence(Route? Outgoing, Route Link, LinkEnd En
     };
 }
 
-/// <summary>Where a link has ended.</summary>
+/// <summary>Which side closed a link with a peer. It decides whether the closing is evidence that the peer has crashed.</summary>
 internal enum LinkEnd
 {
-    /// <summary>It is open, or the peer has announced its end.</summary>
+    /// <summary>The link is still open, or the peer has closed it gracefully, with an announcement.</summary>
     None,
 
-    /// <summary>This process or its machine has ended it.</summary>
+    /// <summary>This process or its own machine has closed or aborted the link.</summary>
     Here,
 
-    /// <summary>A reset or the end of the stream has arrived.</summary>
+    /// <summary>The peer's side has closed the link without an announcement: a TCP reset or the end of the stream has arrived.</summary>
     There,
 
-    /// <summary>The sign may come from either end, or from a proxy. Both ends take that for silence.</summary>
+    /// <summary>
+    /// The link has closed, but either side or a proxy may have caused that. Neither side takes it as evidence of a crash.
+    /// </summary>
     Unknown,
 }
 
-/// <summary>What is observed of a silent peer.</summary>
+/// <summary>An observation about a peer that no longer answers, which may show that it has crashed or is paused.</summary>
 internal enum Sign
 {
-    /// <summary>New connections are accepted, and nothing answers on them.</summary>
+    /// <summary>The peer's machine accepts new connections, but its process does not answer on them, as when it is paused.</summary>
     Ignored,
 
-    /// <summary>A new connection is refused. While both are members, the membership has <see cref="DeclaredEnded"/> it too.</summary>
+    /// <summary>
+    /// A new connection to the peer is refused, as when no process listens. While both instances are members, the membership protocol
+    /// reports the end of the process too (<see cref="DeclaredEnded"/>).
+    /// </summary>
     Refused,
 
-    /// <summary>Like <see cref="Refused"/>, but the connection is accepted, and closed without an answer.</summary>
+    /// <summary>
+    /// A new connection to the peer is accepted, and then closed without an answer. Like a refusal, it suggests that the process is
+    /// gone.
+    /// </summary>
     Dropped,
 
-    /// <summary>Like <see cref="Dropped"/>, on a stream of an unknown type, which may never have reached the peer's machine.</summary>
+    /// <summary>
+    /// A new stream to the peer was closed without an answer, but it is a custom transport's stream of an unknown type, which may
+    /// never have reached the peer's machine.
+    /// </summary>
     Broken,
 
-    /// <summary>Since its link ended, and for longer than a lease, neither connections nor packets nor other members reach it.</summary>
+    /// <summary>
+    /// Since the peer's link ended, and for longer than a lease lasts, it has answered neither new connections, nor pings, nor
+    /// indirect pings through other members.
+    /// </summary>
     Unreached,
 
-    /// <summary>The membership says that its process has ended. That may be a mistake, which costs the membership little.</summary>
+    /// <summary>
+    /// The membership's failure detector reports that the peer's process has ended. That may be a mistake: the membership can afford
+    /// one, but a quorum cannot.
+    /// </summary>
     DeclaredEnded,
 
-    /// <summary>Another process has its address.</summary>
+    /// <summary>Another process has connected from the peer's address and port, so the peer's process has ended.</summary>
     Replaced,
 }
 
-/// <summary>What a <see cref="Sign"/> proves.</summary>
+/// <summary>What an observation of a silent peer proves about its process: nothing, that it is paused, or that it has ended.</summary>
 internal enum Finding
 {
     None,
     Paused,
 
-    /// <summary>It has ended like a container, or else it has given up its vote and does not serve.</summary>
+    /// <summary>
+    /// The peer closed its link, and is unreachable since. Either it has ended together with its address, as a container does, or it
+    /// still runs and has stopped voting. In both cases it does not serve.
+    /// </summary>
     Vanished,
 
     Ended,

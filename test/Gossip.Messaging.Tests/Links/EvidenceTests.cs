@@ -7,7 +7,7 @@ using Gossip.Wiring;
 
 namespace Gossip.Messaging.Tests.Links;
 
-/// <summary>The rule for evidence, as a table.</summary>
+/// <summary>Tables of which observations of a silent peer prove that its process has ended or is paused.</summary>
 internal sealed class EvidenceTests
 {
     private const Route Direct = Route.Direct, Proxied = Route.Proxied, Untold = Route.Untold;

@@ -4,7 +4,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Gossip.Messaging.Tests.Links;
 
-/// <summary>The orders between the streams to one member, and the room in them.</summary>
+/// <summary>The order between the three send queues for one member, and the backpressure on senders when a queue is full.</summary>
 [FixtureLifeCycle(NUnit.Framework.LifeCycle.InstancePerTestCase)]
 public sealed class PeerQueuesTests
 {

@@ -51,7 +51,7 @@ internal sealed class BadInstance
 
     public bool IsAwake => Node.IsRunning && !Node.Transport.IsStalled;
 
-    /// <summary>Starts something that a crash may end.</summary>
+    /// <summary>Starts a background task of this instance, which a simulated crash may end.</summary>
     public void Start(Func<Task> action) => _ = _cluster.Simulator.Start(async () =>
     {
         try

@@ -1,6 +1,9 @@
 namespace Gossip.Messaging.Tests.Links.HalfBroken;
 
-/// <summary>How a member half works.</summary>
+/// <summary>
+/// The kind of lasting fault with which one member only half works: lost or delayed packets, or repeated pauses, partitions or
+/// crashes.
+/// </summary>
 public enum BadFault
 {
     Loss,
@@ -29,7 +32,7 @@ internal sealed record BadPlan(int Seed, BadFault Fault)
     /// <summary>How long each pause, cut or crash lasts.</summary>
     public double Down { get; init; } = 1;
 
-    /// <summary>How long the member works between two of those.</summary>
+    /// <summary>How long the member works between two pauses, partitions or crashes, in seconds.</summary>
     public double Up { get; init; } = 3;
 
     public double Length { get; init; } = 120;

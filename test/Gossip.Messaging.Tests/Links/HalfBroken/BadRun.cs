@@ -34,7 +34,7 @@ internal sealed class BadRun : IDisposable
 
     public BadChecks Checks { get; }
 
-    /// <summary>Lets the fault last for its time.</summary>
+    /// <summary>Runs the simulation with the bad member's fault for as long as the plan says.</summary>
     public void Suffer()
     {
         TimeSpan end = _cluster.Elapsed + TimeSpan.FromSeconds(_plan.Length);

@@ -2,7 +2,10 @@ using Gossip.Links;
 
 namespace Gossip.Messaging.Tests.Links.Lines;
 
-/// <summary>Each way to send, as a small call, beside each way as bulk that fills the line. Times are in seconds.</summary>
+/// <summary>
+/// Small calls of each kind (topic, request, map and so on) must get their turn while bulk traffic of each kind saturates the
+/// simulated network line. Times are in seconds.
+/// </summary>
 [Category("Medium")]
 internal sealed class FullLineTests
 {
@@ -17,10 +20,13 @@ internal sealed class FullLineTests
     /// <summary>The long bulk outlasts the timeouts of requests and of reliable messages.</summary>
     private const double ShortBulk = 5, LongBulk = 15;
 
-    /// <summary>The time for the 128 KiB that a connection has not sent yet, a frame of each kind, and a few round trips.</summary>
+    /// <summary>
+    /// The longest that a small call may take if it need not queue behind the bulk, in seconds: the time for the 128 KiB that a
+    /// connection has not sent yet, a frame of each kind, and a few round trips.
+    /// </summary>
     private const double OwnTurn = 0.4;
 
-    /// <summary>The time for the backlog, and then a turn.</summary>
+    /// <summary>The longest that a small call may take if it queues behind the bulk's open calls, in seconds.</summary>
     private const double BehindBacklog = 2.5;
 
     [TestCase(Way.Reliable, 1000)]

@@ -4,7 +4,7 @@ namespace Gossip.Messaging.Tests.Links.Lines;
 [Category("Medium")]
 internal sealed class TopicBesideBulkTests
 {
-    /// <summary>They take eight seconds.</summary>
+    /// <summary>How many large messages make up the bulk traffic. Sending them takes eight seconds.</summary>
     private const int Files = 400;
 
     [Test]
