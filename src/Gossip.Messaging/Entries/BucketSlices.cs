@@ -1,8 +1,9 @@
 namespace Gossip.Messaging.Entries;
 
 /// <summary>
-/// Divides a bucket by further bits of the keys' hashes: a second level of a Merkle tree. It is computed when needed, so it takes no
-/// memory. A set of slices has a bit for each.
+/// Divides one hash bucket of a map into 32 slices by further bits of the keys' hashes, as a second level of a Merkle tree. So two
+/// members can narrow down a difference in a large bucket. The slices are computed when needed, and take no memory. A set of slices is a
+/// bit mask.
 /// </summary>
 internal static class BucketSlices
 {

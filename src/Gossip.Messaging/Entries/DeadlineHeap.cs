@@ -8,23 +8,31 @@ namespace Gossip.Messaging.Entries;
 /// </summary>
 internal sealed class DeadlineHeap
 {
-    /// <summary>With four children, most nodes are leaves, and a later deadline does not move those.</summary>
+    /// <summary>
+    /// The number of children of each node in the heap. With four, most nodes are leaves, which need not move when their deadline is
+    /// extended.
+    /// </summary>
     private const int Arity = 4;
 
-    /// <summary>The nodes are in pages of 4 KiB, so the heap grows and shrinks without being copied.</summary>
+    /// <summary>
+    /// The number of heap nodes in one page (an array of 4 KiB). The heap grows and shrinks by whole pages, so it is never copied.
+    /// </summary>
     private const int PageLength = 256;
 
     private readonly List<Node[]> _pages = [];
 
     public int Count { get; private set; }
 
-    /// <summary>The number of nodes that take memory.</summary>
+    /// <summary>The number of nodes for which memory is allocated, whether they are in use or not.</summary>
     public int Capacity => _pages.Count * PageLength;
 
-    /// <summary>The entry with the <see cref="FirstDeadline"/>. The heap must not be empty.</summary>
+    /// <summary>The entry at the top of the heap, which has the earliest recorded deadline. The heap must not be empty.</summary>
     public ExpiringEntry First => NodeAt(0).Entry;
 
-    /// <summary>The earliest deadline that the heap was told; <see cref="long.MaxValue"/> if it is empty.</summary>
+    /// <summary>
+    /// The earliest deadline in the heap, as recorded when its entry was added or replaced; <see cref="long.MaxValue"/> if the
+    /// heap is empty. A read may have extended the entry's own deadline since.
+    /// </summary>
     public long FirstDeadline => Count == 0 ? long.MaxValue : NodeAt(0).Deadline;
 
     public void Add(ExpiringEntry entry)
@@ -38,7 +46,10 @@ internal sealed class DeadlineHeap
         SiftUp(Count - 1, new Node(entry.Deadline, entry));
     }
 
-    /// <summary>Puts an entry in place of one that is in the heap. That may be the same entry, after its deadline has moved.</summary>
+    /// <summary>
+    /// Replaces an entry in the heap with another, and restores the heap order. Passing the same entry twice moves it to the place of its
+    /// new deadline.
+    /// </summary>
     public void Replace(ExpiringEntry former, ExpiringEntry entry) => Overwrite(IndexOf(former), new Node(entry.Deadline, entry));
 
     /// <summary>Removes an entry that is in the heap.</summary>
@@ -106,7 +117,10 @@ internal sealed class DeadlineHeap
         Store(index, node);
     }
 
-    /// <summary>Returns the child with the earliest deadline, if that is before the given one.</summary>
+    /// <summary>
+    /// Returns the index of the node's child with the earliest deadline, if that is before the given deadline; otherwise
+    /// <see langword="null"/>.
+    /// </summary>
     private int? FindChildBefore(int parent, long deadline)
     {
         int? earliest = null;
@@ -133,6 +147,9 @@ internal sealed class DeadlineHeap
 
     private ref Node NodeAt(int index) => ref _pages[index / PageLength][index % PageLength];
 
-    /// <summary>Has a copy of the deadline, because a reader on another thread can move the entry's own at any time.</summary>
+    /// <summary>
+    /// One element of the heap: an entry, and the deadline by which it is sorted. That is a copy, because a reader on another thread can
+    /// extend the entry's own deadline at any time.
+    /// </summary>
     private readonly record struct Node(long Deadline, ExpiringEntry Entry);
 }

@@ -1,25 +1,34 @@
 namespace Gossip.Messaging.Entries;
 
-/// <summary>What decides an entry's place in the order of eviction. Only a cache has more than the first two kinds.</summary>
+/// <summary>
+/// The groups into which a map sorts its entries to decide which are evicted first. Only a cache tracks reads and invalidations, so other
+/// maps use only <see cref="Fixed"/> and <see cref="Sliding"/>.
+/// </summary>
 internal enum EntryKind
 {
-    /// <summary>It has a fixed expiry, or none.</summary>
+    /// <summary>An entry with an absolute expiry, or with none. In a cache, it also has not been read yet.</summary>
     Fixed,
 
-    /// <summary>It has a sliding expiry.</summary>
+    /// <summary>An entry with a sliding expiry, which each use extends. In a cache, it also has not been read yet.</summary>
     Sliding,
 
-    /// <summary>It has a fixed expiry or none, and was read.</summary>
+    /// <summary>A cache entry with an absolute expiry or none, which some member has read.</summary>
     ReadFixed,
 
-    /// <summary>It has a sliding expiry, and was read.</summary>
+    /// <summary>A cache entry with a sliding expiry, which some member has read, such as a session in use.</summary>
     ReadSliding,
 
-    /// <summary>It says that earlier entries with a fixed expiry are out of date.</summary>
+    /// <summary>
+    /// A cache entry that declares earlier entries without a sliding expiry out of date, such as the record that <c>HybridCache</c>
+    /// writes when a tag is removed.
+    /// </summary>
     Invalidation,
 }
 
-/// <summary>Counts the entries of each <see cref="EntryKind"/> in a map that evicts.</summary>
+/// <summary>
+/// Sorts the entries of a map with a memory limit into their eviction groups (<see cref="EntryKind"/>). For each group, it
+/// tracks the memory used and the number of entries in each hash bucket.
+/// </summary>
 internal sealed class EntryKinds(ReplicatedMapOptions options)
 {
     public const int Count = (int)EntryKind.Invalidation + 1;
@@ -27,7 +36,9 @@ internal sealed class EntryKinds(ReplicatedMapOptions options)
     private readonly long[] _memory = new long[Count];
     private readonly int[] _inBuckets = new int[Count * SharedEntries.BucketCount];
 
-    /// <inheritdoc cref="MapStatistics.Usage"/>
+    /// <summary>
+    /// The bytes that each group of entries takes, for the map's statistics; <see langword="null"/> if the map is not a cache.
+    /// </summary>
     public CacheUsage? Usage => !options.IsCache ? null : new()
     {
         ReadSliding = this[EntryKind.ReadSliding],
@@ -37,10 +48,13 @@ internal sealed class EntryKinds(ReplicatedMapOptions options)
         RemovedTags = this[EntryKind.Invalidation],
     };
 
-    /// <summary>The number of invalidations that the <see cref="IInvalidationScope"/> does not recognize.</summary>
+    /// <summary>
+    /// The number of invalidation records (of removed tags) in the cache whose value has an unexpected format. While there is one, the
+    /// cache cannot tell by their bytes which entries such records apply to.
+    /// </summary>
     public int UnrecognizedInvalidations { get; private set; }
 
-    /// <summary>The bytes that the entries of a kind take.</summary>
+    /// <summary>The total memory, in bytes, that the map's entries of the given kind take.</summary>
     public long this[EntryKind kind] => _memory[(int)kind];
 
     public bool IsInBucket(EntryKind kind, int bucket) => _inBuckets[(bucket * Count) + (int)kind] > 0;
@@ -61,7 +75,9 @@ internal sealed class EntryKinds(ReplicatedMapOptions options)
         return wasRead ? EntryKind.ReadFixed : EntryKind.Fixed;
     }
 
-    /// <summary>Counts an entry in with +1, or out with -1.</summary>
+    /// <summary>
+    /// Adds an entry to the memory total and the counts of its kind if the sign is +1, or subtracts it if the sign is -1.
+    /// </summary>
     public void Account(MapEntry entry, int sign)
     {
         int kind = (int)Of(entry);

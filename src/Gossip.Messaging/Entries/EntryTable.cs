@@ -4,24 +4,26 @@ using System.Runtime.CompilerServices;
 namespace Gossip.Messaging.Entries;
 
 /// <summary>
-/// The versions in one bucket, by their key: a hash table with linear probing. One thread changes it while any number read it without a lock. A
-/// concurrent dictionary would take 40 bytes more for each entry.
+/// A hash table with linear probing that holds the entries and tombstones of one bucket of a map, by key. One thread changes it while any
+/// number read it without a lock. A concurrent dictionary would take 40 bytes more for each entry.
 /// </summary>
 /// <param name="seed">Differs among processes, so that keys cannot be chosen to collide.</param>
 internal sealed class EntryTable(ulong seed)
 {
     private const int Smallest = 4;
 
-    /// <summary>Stands where a version was, so that a search goes on.</summary>
+    /// <summary>The placeholder that is left in the slot of a deleted entry, so that linear probing continues past that slot.</summary>
     private static readonly MapEntry Vacated = new("", default, value: null);
 
-    /// <summary>At least a quarter is empty. Its length is a power of two.</summary>
+    /// <summary>
+    /// The array of the hash table. Its length is a power of two, and at least a quarter of it is empty, so that each search ends.
+    /// </summary>
     private volatile MapEntry?[] _slots = new MapEntry?[Smallest];
     private int _taken;
 
     public int Count { get; private set; }
 
-    /// <summary>All versions. The table must not change meanwhile.</summary>
+    /// <summary>Enumerates the entries and tombstones in the table. The table must not change during the enumeration.</summary>
     public IEnumerable<MapEntry> All
     {
         get
@@ -36,7 +38,10 @@ internal sealed class EntryTable(ulong seed)
         }
     }
 
-    /// <summary>Adds the versions that were written up to a time. A plain loop lets the processor fetch many of them together.</summary>
+    /// <summary>
+    /// Adds to the list each entry or tombstone whose timestamp is at or before the given time. It is a plain loop, so that the processor
+    /// can fetch many entries from memory in parallel.
+    /// </summary>
     [MethodImpl(MethodImplOptions.AggressiveOptimization)]
     public void CollectUpTo(long time, List<MapEntry> found)
     {
@@ -50,10 +55,13 @@ internal sealed class EntryTable(ulong seed)
         }
     }
 
-    /// <summary>Can be called from any thread.</summary>
+    /// <summary>
+    /// Returns the entry or tombstone with this key; <see langword="null"/> if there is none. Can be called from any thread.
+    /// </summary>
     public MapEntry? Find(string key, ulong keyHash) => Search(_slots, key, keyHash, out _);
 
-    /// <returns>The version that it replaces.</returns>
+    /// <summary>Stores an entry or a tombstone, in place of the one with the same key.</summary>
+    /// <returns>The one that it replaces, if any.</returns>
     public MapEntry? Put(MapEntry entry)
     {
         MapEntry? replaced = Search(_slots, entry.Key, entry.KeyHash, out int slot);
@@ -72,7 +80,7 @@ internal sealed class EntryTable(ulong seed)
         return replaced;
     }
 
-    /// <summary>Removes a version that is in the table.</summary>
+    /// <summary>Deletes an entry, which must be in the table, and shrinks the table if it has become sparse.</summary>
     public void Remove(MapEntry entry)
     {
         Search(_slots, entry.Key, entry.KeyHash, out int slot);
@@ -83,6 +91,7 @@ internal sealed class EntryTable(ulong seed)
         }
     }
 
+    /// <summary>Looks for a key by linear probing, and returns its entry; <see langword="null"/> if there is none.</summary>
     /// <param name="slots">The table.</param>
     /// <param name="key">The key.</param>
     /// <param name="keyHash">Its hash.</param>

@@ -1,17 +1,24 @@
 namespace Gossip.Messaging.Entries;
 
 /// <summary>
-/// Finds the least recently used entries of one kind. A large map is sampled, so the order costs no memory for each entry.
+/// Finds the least recently used entries of one <see cref="EntryKind"/>, as candidates for eviction. A large map is only
+/// sampled (approximate LRU), so the order costs no memory for each entry.
 /// </summary>
 internal sealed class EvictionQueue(SharedEntries entries, EntryKinds kinds, EntryKind kind)
 {
-    /// <summary>The oldest eighth of at least this many entries goes.</summary>
+    /// <summary>
+    /// How many entries are sampled at least, if there are that many, to find candidates for eviction. The least recently used eighth of
+    /// the sample is queued.
+    /// </summary>
     private const int SampleLength = 4096;
 
     private readonly Queue<(string Key, long Rank)> _chosen = new();
     private int _nextBucket;
 
-    /// <summary>Returns the entry that goes next.</summary>
+    /// <summary>
+    /// Returns the entry of this kind to evict next, without removing it. It skips candidates that were used or replaced since they were
+    /// sampled.
+    /// </summary>
     /// <returns><see langword="null"/> if the kind has no entry.</returns>
     public MapEntry? Peek()
     {

@@ -1,8 +1,9 @@
 namespace Gossip.Messaging.Entries;
 
 /// <summary>
-/// The shared entries that expire, in the order of their deadlines, so that ending one needs no search. Sliding entries have a heap of
-/// their own: a copy that is behind must not end them, and would otherwise have to skip them at every tick.
+/// Holds a map's expiring shared entries in the order of their deadlines, so that the next one to expire is found without a search.
+/// Entries with a sliding expiry have a heap of their own: a copy that may have missed renewals must not remove them, and would otherwise
+/// have to skip them in every sweep.
 /// </summary>
 internal sealed class ExpiryQueue
 {
@@ -11,10 +12,13 @@ internal sealed class ExpiryQueue
 
     public int Count => _fixed.Count + _sliding.Count;
 
-    /// <summary>The number of entries for which it has memory.</summary>
+    /// <summary>The number of entries for which the two heaps have allocated memory, whether it is in use or not.</summary>
     public int Capacity => _fixed.Capacity + _sliding.Capacity;
 
-    /// <summary>Follows a change of a key. Versions that do not expire, removals and lapses are ignored.</summary>
+    /// <summary>
+    /// Updates the queue when a key's version changes: it takes the old version out, and puts the new one in. Tombstones and versions
+    /// without an expiry are never queued.
+    /// </summary>
     /// <param name="former">The version that goes, if any.</param>
     /// <param name="entry">The version that comes, if any.</param>
     public void Replace(MapEntry? former, MapEntry? entry)
@@ -32,11 +36,12 @@ internal sealed class ExpiryQueue
         }
     }
 
-    /// <summary>Moves an entry to the place of its present deadline.</summary>
+    /// <summary>Moves an entry to its new place in the queue after its deadline has been extended.</summary>
     public void Reschedule(ExpiringEntry entry) => HeapOf(entry)?.Replace(entry, entry);
 
     /// <summary>
-    /// Returns the first entry, if it is due. Its deadline may be later by now, because a read renews an entry without the map's lock.
+    /// Returns the entry with the earliest recorded deadline, if that has passed; otherwise <see langword="null"/>. The caller must check
+    /// the entry's own deadline again, because a read can extend it without the map's lock.
     /// </summary>
     public ExpiringEntry? FindDue(long now, bool includesSliding)
     {

@@ -1,20 +1,25 @@
 namespace Gossip.Messaging.Entries;
 
 /// <summary>
-/// Narrows what the invalidations in a cache may apply to, which is otherwise every earlier entry without a sliding expiry. Called with
-/// the map locked.
+/// Tells a cache which entries its invalidation records (of removed tags) may apply to. Those entries must be evicted before such a
+/// record is. Without a scope, that means every earlier entry without a sliding expiry. Called with the map locked.
 /// </summary>
 internal interface IInvalidationScope
 {
-    /// <summary>Whether <see cref="Includes"/> can be trusted. This can change at any time.</summary>
+    /// <summary>
+    /// Whether <see cref="Includes"/> can reliably tell which entries an invalidation record may apply to. It cannot if, for
+    /// example, a decorator may encrypt the values. This can change at any time.
+    /// </summary>
     bool IsKnown { get; }
 
-    /// <summary>Returns whether an invalidation may apply to an entry.</summary>
+    /// <summary>
+    /// Returns whether an invalidation record, such as that of a removed tag, may apply to the cache entry with this key and value.
+    /// </summary>
     bool Includes(string key, byte[] value);
 
     /// <summary>
-    /// Returns whether an invalidation has the expected form. If not, its writer's entries may have another form too. The answer for a
-    /// value never changes.
+    /// Returns whether the value of an invalidation record has the expected format. If not, its writer may also store values in a format
+    /// that <see cref="Includes"/> does not detect. The answer for a given value never changes.
     /// </summary>
     bool Recognizes(byte[] invalidation);
 }

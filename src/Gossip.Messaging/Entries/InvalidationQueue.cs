@@ -1,38 +1,66 @@
 namespace Gossip.Messaging.Entries;
 
 /// <summary>
-/// Orders the invalidations of a cache for eviction, the oldest first. Before each come its targets: all earlier entries that it may
-/// apply to. A target that outlived it would be valid again. Guarded by <see cref="Maps.MapReplica"/>.
+/// Orders a cache's invalidation records (of removed tags) for eviction, the oldest first. Before each record come its targets: all
+/// earlier entries that it may apply to. A target that outlived its record would count as valid again. Guarded by
+/// <see cref="Maps.MapReplica"/>.
 /// </summary>
 internal sealed class InvalidationQueue(SharedEntries entries, EntryKinds kinds, IInvalidationScope? scope)
 {
-    /// <summary>The oldest eighth of at least this many entries is chosen.</summary>
+    /// <summary>
+    /// How many entries are sampled at least, if there are that many, to choose a cutoff time for eviction. At most the oldest eighth of
+    /// the sample lies before the cutoff.
+    /// </summary>
     private const int SampleLength = 4096;
 
-    /// <summary>About this many entries are chosen at most, because the map is locked meanwhile.</summary>
+    /// <summary>
+    /// About this many entries at most are queued for eviction in one scan of the map, because the map is locked during the scan.
+    /// </summary>
     private const int MostChosen = 8192;
 
-    /// <summary>In ticks. A value can be written a moment after the record that invalidates it.</summary>
+    /// <summary>
+    /// How long after an invalidation record, in ticks, a value can be written and still be invalidated by it. A record is sorted as if
+    /// it were this much younger, so that such values are evicted before it.
+    /// </summary>
     private const long LateWrite = TimeSpan.TicksPerSecond;
 
-    /// <summary>In ticks. Longer than a lapse travels, and shorter than <see cref="MapClock.MaximumLead"/>.</summary>
+    /// <summary>
+    /// How far into the future, in ticks, the renewal time on the tombstone of an evicted, possibly invalidated entry is set, so that the
+    /// eviction wins against a concurrent read on another member. It is longer than a tombstone takes to arrive, and shorter than
+    /// <see cref="MapClock.MaximumLead"/>.
+    /// </summary>
     private const long LapseLead = TimeSpan.TicksPerMinute;
 
-    /// <summary>The keys of all invalidations and targets up to <see cref="_chosenUpTo"/>.</summary>
+    /// <summary>
+    /// The keys that are queued for eviction, the oldest first: all invalidation records up to the cutoff time
+    /// <see cref="_chosenUpTo"/>, and the entries up to then that a record may apply to.
+    /// </summary>
     private readonly PriorityQueue<string, (long Rank, long Change)> _chosen = new();
 
-    /// <summary>The scope with which they were chosen; <see langword="null"/> if no entry was exempt.</summary>
+    /// <summary>
+    /// The filter that decided which entries an invalidation record may apply to, when the queue was filled; <see langword="null"/> if
+    /// all entries without a sliding expiry counted. If the filter changes, the queue is filled again.
+    /// </summary>
     private IInvalidationScope? _chosenScope;
     private long _chosenUpTo = long.MinValue;
 
-    /// <summary>The rank of the latest invalidation that this copy has evicted.</summary>
+    /// <summary>
+    /// The timestamp, plus <see cref="LateWrite"/>, of the newest invalidation record that this copy has evicted. An entry up
+    /// to that time is no longer admitted if the record may have applied to it.
+    /// </summary>
     private long _evictedUpTo = long.MinValue;
     private int _nextBucket;
 
-    /// <summary>Whether the entries outside the scope are exempt.</summary>
+    /// <summary>
+    /// Whether the cache can tell by their bytes which entries an invalidation record may apply to. If so, other entries need not be
+    /// evicted before a record.
+    /// </summary>
     public bool IsScoped => scope is { IsKnown: true } && kinds.UnrecognizedInvalidations == 0;
 
-    /// <summary>Returns the entry that goes next; <see langword="null"/> if there is no invalidation.</summary>
+    /// <summary>
+    /// Returns the next entry to evict on the way to the oldest invalidation record: an earlier entry that the record may apply to, or
+    /// else the record itself. Returns <see langword="null"/> if the cache has no such record.
+    /// </summary>
     public MapEntry? Peek()
     {
         IInvalidationScope? current = IsScoped ? scope : null;
@@ -62,8 +90,11 @@ internal sealed class InvalidationQueue(SharedEntries entries, EntryKinds kinds,
         return null;
     }
 
-    /// <summary>Notes a version that is about to be stored. Those of a snapshot or a comparison arrive in any order.</summary>
-    /// <returns><see langword="false"/> if it is a target of an invalidation that is already evicted.</returns>
+    /// <summary>
+    /// Checks whether an entry may be stored, and queues it for eviction if it is older than the present cutoff. This is needed because
+    /// the entries of a snapshot or of a comparison with a peer arrive in any order.
+    /// </summary>
+    /// <returns><see langword="false"/> if an invalidation record that may apply to the entry has already been evicted.</returns>
     public bool TryAdmit(MapEntry entry)
     {
         if (entry.Stamp.Time <= _evictedUpTo && IsTarget(entry))
@@ -79,9 +110,13 @@ internal sealed class InvalidationQueue(SharedEntries entries, EntryKinds kinds,
         return true;
     }
 
-    /// <summary>Notes the eviction of any entry, and returns its lapse. A concurrent read elsewhere must not save a target.</summary>
+    /// <summary>
+    /// Records the eviction of any entry, and returns the tombstone (a lapse) that replaces it. If an invalidation record that is being
+    /// evicted may apply to the entry, the tombstone gets a renewal time in the future, so that a concurrent read on another member
+    /// cannot keep the entry alive.
+    /// </summary>
     /// <param name="entry">The entry.</param>
-    /// <param name="now">The time for stamps.</param>
+    /// <param name="now">The present time on the clock for timestamps.</param>
     public ExpiringEntry Evict(MapEntry entry, long now)
     {
         ExpiringEntry lapse = entry.ToLapse();
@@ -107,10 +142,16 @@ internal sealed class InvalidationQueue(SharedEntries entries, EntryKinds kinds,
 
     private long RankOf(MapEntry entry) => entry.Stamp.Time + (IsInvalidation(entry) ? LateWrite : 0);
 
-    /// <summary>The stamp is cheap to look at, unlike the kind. No rank is earlier.</summary>
+    /// <summary>
+    /// Returns whether an entry belongs in the eviction queue: it is an invalidation record or may be invalidated by one, and is not
+    /// after the cutoff time. The timestamp is tested first because that is cheap, and no entry is sorted earlier than its timestamp.
+    /// </summary>
     private bool IsChosen(MapEntry entry) => entry.Stamp.Time <= _chosenUpTo && Includes(entry) && RankOf(entry) <= _chosenUpTo;
 
-    /// <summary>No older entry may be overlooked, so a sample only says how far to go.</summary>
+    /// <summary>
+    /// Fills the eviction queue: it picks a cutoff time from a sample, and then scans the map for all invalidation records up to that
+    /// time, and the entries that they may apply to. A sample alone would not do, because no older entry may be overlooked.
+    /// </summary>
     private void Choose()
     {
         _chosenUpTo = SampleRank();

@@ -4,19 +4,25 @@ using Gossip.Wire;
 
 namespace Gossip.Messaging.Maps;
 
-/// <summary>Joins the pieces that one linked member sends into batches, and confirms each to its <see cref="SendWindow"/>.</summary>
+/// <summary>
+/// Reassembles the batches (of map entries, or of their timestamps or hashes) that one peer sends in pieces. It acknowledges each piece,
+/// so that the peer's <see cref="SendWindow"/> has room for more.
+/// </summary>
 internal sealed class BatchReceiver(Connection connection, MapState map)
 {
-    /// <summary>In bytes. A batch is either this long at most, or has a single item: an entry, or the stamps of one bucket.</summary>
+    /// <summary>
+    /// The longest batch that is reassembled, in bytes. It leaves room for the largest value, because a batch that is longer than one
+    /// piece has a single item: an entry, or the timestamps of one bucket.
+    /// </summary>
     private const int MaximumBatchLength = MapEntry.MaximumValueLength + SendWindow.PieceLength;
 
     private readonly MapWriter _received = new();
 
-    /// <summary>Whether the received batch has been handled.</summary>
+    /// <summary>Whether the buffer holds a complete batch that the caller has already got. The next piece then clears the buffer.</summary>
     private bool _isBatchTaken;
 
-    /// <summary>Adds a piece to the batch that is being received.</summary>
-    /// <returns>The batch if it is complete, otherwise nothing. Valid until the next piece.</returns>
+    /// <summary>Adds a received piece to the batch that is being reassembled, and gives the length of the piece's payload.</summary>
+    /// <returns>The batch if this was its last piece, otherwise an empty span. Valid until the next piece.</returns>
     public ReadOnlySpan<byte> Assemble(ref MapReader piece, out int length)
     {
         bool hasMore = piece.ReadByte() != 0;
@@ -42,7 +48,9 @@ internal sealed class BatchReceiver(Connection connection, MapState map)
         return hasMore ? [] : _received.Written.Span;
     }
 
-    /// <summary>Tells the member that a piece has been handled.</summary>
+    /// <summary>
+    /// Sends the peer the acknowledgement of one piece: its length in bytes, and whether this copy has accepted all entries in it.
+    /// </summary>
     public void Confirm(int length, bool hasAccepted)
     {
         MapWriter handled = MapWriter.Start(MapMessage.Handled, map.Name, (3 * map.Name.Length) + 10);

@@ -4,15 +4,21 @@ using Gossip.Wire;
 namespace Gossip.Messaging.Maps;
 
 /// <summary>
-/// The buckets that one linked member is still to be told about in a comparison. A small bucket is described by its stamps. A large one is
-/// first described by the hashes of its <see cref="BucketSlices"/>, and then by the stamps of those that differ.
+/// The queue of hash buckets whose content must still be listed for one peer, because they differ between the two copies of a map
+/// (anti-entropy). For a small bucket, the key hash and timestamp of each entry are sent. A large one is divided into
+/// <see cref="BucketSlices"/>: their hashes are sent first, and then the timestamps in the slices that differ.
 /// </summary>
 internal sealed class BucketDescriptions(SharedEntries entries, MapLink link)
 {
-    /// <summary>The bytes of a stamp in <see cref="MapBatch.Stamps"/>.</summary>
+    /// <summary>
+    /// The bytes that describe one entry in a <see cref="MapBatch.Stamps"/> batch: the hash of its key (8), its time (8) and a
+    /// tie-breaker (4).
+    /// </summary>
     public const int StampLength = 20;
 
-    /// <summary>About this many entries are looked at for one batch, which keeps the lock for a few milliseconds.</summary>
+    /// <summary>
+    /// About this many entries are examined at most to build one batch. That holds the map's lock for only a few milliseconds.
+    /// </summary>
     private const int MostEntries = 32_000;
 
     private readonly Queue<(int Bucket, uint Slices)> _small = new();
@@ -21,20 +27,32 @@ internal sealed class BucketDescriptions(SharedEntries entries, MapLink link)
 
     public int Count => _small.Count + _large.Count + _wanted.Count;
 
-    /// <summary>Whether the member will have to say which slices differ.</summary>
+    /// <summary>
+    /// Whether a large bucket is queued, for which the hashes of its slices are sent first. The comparison then takes one more round
+    /// trip, in which the peer says which slices differ.
+    /// </summary>
     public bool HasLarge => _large.Count > 0;
 
-    /// <summary>Whether the next batch is about slices. It is short for the work that it takes.</summary>
+    /// <summary>
+    /// Whether the next batch describes slices of large buckets, because no small bucket is queued. Such a batch has few bytes but takes
+    /// long to compute, so the caller sends only one at a time.
+    /// </summary>
     public bool AreSlicesNext => _small.Count == 0;
 
-    /// <summary>Describes a bucket. The member answers with its later versions, and asks for those that it lacks.</summary>
+    /// <summary>
+    /// Queues a bucket whose hash differs from the peer's, so that its content is listed for the peer. The peer answers with its newer
+    /// versions, and asks for those that it lacks.
+    /// </summary>
     public void Add(int bucket)
     {
         bool isLarge = link.KnowsCoverage && entries.CountIn(bucket) >= BucketSlices.Count;
         (isLarge ? _large : _small).Enqueue((bucket, BucketSlices.All));
     }
 
-    /// <summary>Takes a <see cref="MapMessage.WantSlices"/>.</summary>
+    /// <summary>
+    /// Reads a <see cref="MapMessage.WantSlices"/> message, in which the peer names the slices whose hashes differ from its
+    /// own. Queues those slices, so that the timestamps of their entries are sent.
+    /// </summary>
     public void AddWanted(ref MapReader reader)
     {
         while (!reader.IsAtEnd)
@@ -56,7 +74,10 @@ internal sealed class BucketDescriptions(SharedEntries entries, MapLink link)
         _wanted.Clear();
     }
 
-    /// <summary>Writes the next batch.</summary>
+    /// <summary>
+    /// Writes the next queued buckets into a batch. The timestamps of small buckets go first, then those of the slices that the peer has
+    /// asked for, and last the slice hashes of large buckets.
+    /// </summary>
     public void Fill(MapWriter batch)
     {
         if (_small.Count > 0)

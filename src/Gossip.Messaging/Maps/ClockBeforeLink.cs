@@ -3,24 +3,40 @@ using Gossip.Messaging.Entries;
 namespace Gossip.Messaging.Maps;
 
 /// <summary>
-/// The time for stamps of a map with confirmed writes, as it ran on the two sides of a link before they met. The later clock then moves
-/// the other one, so what was written before looks older than it is. Guarded by <see cref="MapReplica"/>.
+/// Remembers what the timestamp clocks of this member and of one peer showed before the two connected. In a map with confirmed writes,
+/// the clock that is behind then jumps forward to the other one, so earlier writes look older than they are.
+/// <see cref="MapReplica.MayHaveChanged"/> corrects that with these values. Guarded by <see cref="MapReplica"/>.
 /// </summary>
 internal sealed class ClockBeforeLink(MapState map)
 {
-    /// <summary>By how much this side's time was ahead of the <see cref="MapClock.Age"/>, if it could have written.</summary>
+    /// <summary>
+    /// The offset, in ticks, of this member's timestamp clock from its monotonic clock (<see cref="MapClock.Age"/>) when the
+    /// link began. It is <see langword="null"/> if this copy had never served by then, and so had stamped no writes.
+    /// </summary>
     private readonly long? _ownLead = map.HasServed ? map.Now - map.Clock.Age : null;
 
-    /// <summary>The same for the other side, if it has told that.</summary>
+    /// <summary>
+    /// The offset, in ticks, of the peer's timestamp clock, as it ran before the link, from this member's monotonic clock. It is
+    /// <see langword="null"/> if the peer has not reported its clock.
+    /// </summary>
     private long? _theirLead;
 
-    /// <summary>The age at the first answer. From then on, both sides have the same time.</summary>
+    /// <summary>
+    /// The local monotonic time (<see cref="MapClock.Age"/>) at which the peer first answered a sync request;
+    /// <see langword="null"/> until then. From that moment on, both sides take their timestamps from the same clock.
+    /// </summary>
     private long? _met;
 
-    /// <summary>What this side's time would be now.</summary>
+    /// <summary>
+    /// What this member's timestamp clock would show now if it had not been moved forward since the link began, in ticks. It is reported
+    /// to the peer. A copy that had not served by then reports its present clock.
+    /// </summary>
     public long Own => _ownLead is { } lead ? map.Clock.Age + lead : map.Now;
 
-    /// <param name="theirs">The other side's <see cref="Own"/>; <see langword="null"/> for version 0.12 and earlier.</param>
+    /// <summary>
+    /// Records when the peer's first sync response arrived, and the clock that it reported. Later responses change nothing.
+    /// </summary>
+    /// <param name="theirs">The peer's <see cref="Own"/>; <see langword="null"/> if it runs version 0.12 or earlier.</param>
     public void Answered(long? theirs)
     {
         if (_met is null)
@@ -30,6 +46,10 @@ internal sealed class ClockBeforeLink(MapState map)
         }
     }
 
-    /// <summary>Returns the earlier time at a past age; <see langword="null"/> if none is known, or the sides had met by then.</summary>
+    /// <summary>
+    /// Returns the earlier of the timestamps that this member and the peer would have given to a write at a past moment (a
+    /// <see cref="MapClock.Age"/>). Returns <see langword="null"/> if neither clock is known, or if the two already shared one
+    /// clock at that moment.
+    /// </summary>
     public long? EarliestAt(long age) => age > _met ? null : age + new[] { _ownLead, _theirLead }.Min();
 }

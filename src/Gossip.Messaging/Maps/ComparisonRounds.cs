@@ -1,9 +1,10 @@
 namespace Gossip.Messaging.Maps;
 
 /// <summary>
-/// Finds the end of a comparison with one linked member. It has two rounds: stamps and entries go out, then the entries that the member
-/// asks for in return. The hashes of slices take one more round before those. A round is over when everything that was sent up to a mark
-/// has been handled.
+/// Detects when an anti-entropy comparison with one peer is complete, by counting its round trips. In the first, this member sends
+/// timestamps and entries. In the second, it sends the entries that the peer has asked for in return. Large buckets add a round before
+/// those, for the hashes of their slices. A round is over when the send queue has run empty, and the peer has acknowledged all bytes sent
+/// until then.
 /// </summary>
 internal sealed class ComparisonRounds
 {
@@ -14,7 +15,10 @@ internal sealed class ComparisonRounds
 
     public bool AreRunning => _left > 0;
 
-    /// <summary>The last change before the comparison. What has come from other members since is not part of it.</summary>
+    /// <summary>
+    /// The sequence number of the latest local change of the map when the comparison began. Once the comparison is complete, the peer has
+    /// all changes up to this one. Later changes, such as entries from other members, are not covered.
+    /// </summary>
     public long Compared { get; private set; }
 
     public void Start(long lastChange, bool hasSlices)
@@ -26,10 +30,13 @@ internal sealed class ComparisonRounds
 
     public void Abandon() => _left = 0;
 
-    /// <summary>Ends the rounds that are over, and returns whether the last was among them.</summary>
+    /// <summary>
+    /// Ends each round whose bytes the peer has acknowledged. Returns <see langword="true"/> if this call has ended the last round, which
+    /// completes the comparison.
+    /// </summary>
     /// <param name="isIdle">Whether nothing waits to be sent.</param>
-    /// <param name="sentBytes">All that was sent to the member.</param>
-    /// <param name="handledBytes">What the member has handled of that.</param>
+    /// <param name="sentBytes">The total number of bytes that were sent to the peer.</param>
+    /// <param name="handledBytes">How many of those bytes the peer has acknowledged.</param>
     public bool Advance(bool isIdle, long sentBytes, long handledBytes)
     {
         while (_left > 0)

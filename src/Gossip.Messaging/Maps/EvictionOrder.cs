@@ -3,12 +3,16 @@ using Gossip.Messaging.Entries;
 namespace Gossip.Messaging.Maps;
 
 /// <summary>
-/// Chooses the entries to evict. An ordinary map evicts all without a sliding expiry before any with one. A cache first evicts what was
-/// never read, but leaves new entries a share of the memory in which to wait for their first read (S3-FIFO; Yang and others, 2023).
+/// Chooses which entry a full map evicts next. An ordinary map evicts all entries without a sliding expiry before any with one. A cache
+/// first evicts entries that were never read, but leaves them a share of the memory, in which new ones can wait for their first read
+/// (S3-FIFO; Yang and others, 2023).
 /// </summary>
 internal sealed class EvictionOrder(MapState map, EntryKinds kinds)
 {
-    /// <summary>In ticks. For this long, a new value that is too large for its share may take more.</summary>
+    /// <summary>
+    /// For how long after its write, in ticks, a large unread value may exceed the tenth of the memory that unread entries get. Otherwise
+    /// it would be evicted before its first read.
+    /// </summary>
     private const long TimeForLargeValue = 30 * TimeSpan.TicksPerSecond;
 
     private readonly EvictionQueue[] _queues =
@@ -20,11 +24,15 @@ internal sealed class EvictionOrder(MapState map, EntryKinds kinds)
 
     private readonly InvalidationQueue _invalidations = map.Contents.Invalidations!;
 
-    /// <summary>A tenth of what the map holds, which is its limit whenever it evicts.</summary>
+    /// <summary>
+    /// The bytes that a group of entries, such as the unread ones with a sliding expiry, may take before it is evicted first. It is a
+    /// tenth of the memory in use, and that is about the map's limit whenever the map evicts.
+    /// </summary>
     private long Share => map.Contents.Shared.Memory / 10;
 
     private long AllFixed => kinds[EntryKind.Fixed] + kinds[EntryKind.ReadFixed] + kinds[EntryKind.Invalidation];
 
+    /// <summary>Returns the entry to evict next, without removing it.</summary>
     /// <returns><see langword="null"/> if there is no entry.</returns>
     public MapEntry? Next() => map.Options.IsCache ? NextOfCache() : Oldest(EntryKind.Fixed) ?? Oldest(EntryKind.Sliding);
 
@@ -50,7 +58,11 @@ internal sealed class EvictionOrder(MapState map, EntryKinds kinds)
         return AllFixed > Share ? NextFixed() : Oldest(EntryKind.ReadSliding) ?? Oldest(EntryKind.Sliding) ?? NextFixed();
     }
 
-    /// <summary>Beside sessions in use, these three kinds have only one share together. None may starve the others.</summary>
+    /// <summary>
+    /// Chooses the entry to evict among those without a sliding expiry: unread values, values that were read, and invalidation records.
+    /// Beside sessions in use, these three kinds get only a tenth of the memory together, so the choice lets none of them starve the
+    /// others.
+    /// </summary>
     private MapEntry? NextFixed()
     {
         bool mayGrow = kinds[EntryKind.ReadFixed] > Share && NeedsMoreThanShare(EntryKind.Fixed);
@@ -64,7 +76,11 @@ internal sealed class EvictionOrder(MapState map, EntryKinds kinds)
             : Oldest(EntryKind.ReadFixed) ?? Oldest(EntryKind.Fixed);
     }
 
-    /// <summary>Whether a new value would push itself out of its share. A marked entry is a part of a large value.</summary>
+    /// <summary>
+    /// Returns whether the unread entries of a kind may exceed their tenth of the memory for now, because the oldest is a large, newly
+    /// written value that would otherwise push itself out. A marked entry counts as large, because it belongs to a value that is stored
+    /// in parts. The exception ends at three fifths of the memory.
+    /// </summary>
     private bool NeedsMoreThanShare(EntryKind kind) =>
         kinds[kind] < map.Contents.Shared.Memory * 3 / 5
         && Oldest(kind) is { } oldest

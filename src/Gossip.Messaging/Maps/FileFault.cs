@@ -2,27 +2,40 @@ using Gossip.Messaging.Dependencies;
 
 namespace Gossip.Messaging.Maps;
 
-/// <summary>Why a map cannot load its file.</summary>
-/// <param name="Reason">Ends a sentence.</param>
-/// <param name="Ending">Is added to the name of the file.</param>
-/// <param name="Remedy">How an instance must start to load the file; <see langword="null"/> if none can.</param>
+/// <summary>
+/// Describes why the file of a map cannot be loaded, and how an operator can get its entries back. It also renames such a file, so that
+/// the next save does not overwrite it.
+/// </summary>
+/// <param name="Reason">What is wrong with the file, as the end of a sentence for the log.</param>
+/// <param name="Ending">The extension that is appended to the file's name when the file is set aside.</param>
+/// <param name="Remedy">
+/// How an instance must be started to load the file, such as "with more memory"; <see langword="null"/> if none can load it.
+/// </param>
 internal sealed record FileFault(string Reason, string Ending, string? Remedy)
 {
     private const string Corrupt = "corrupt";
     private const string Unread = "unread";
 
-    /// <summary>A wrong key cannot be told from damage.</summary>
+    /// <summary>
+    /// Creates the fault for a file whose content is not valid. For an encrypted file, it suggests the right key, because a wrong key
+    /// cannot be told from damage.
+    /// </summary>
     public static FileFault Damaged(string reason, bool mayNeedKey) => new(reason, Corrupt, mayNeedKey ? "with the right key" : null);
 
     public static FileFault TooLarge(string reason) => new(reason, Unread, "with more memory");
 
-    /// <summary>A map with keys never loads a plain file, because anyone who can write to the folder could have made it.</summary>
+    /// <summary>
+    /// Creates the fault for a file that is plain although the map has encryption keys, or encrypted although it has none. A map with
+    /// keys never loads a plain file, because anyone who can write to the folder could have made it.
+    /// </summary>
     public static FileFault OtherEncryption(bool hasKeys) => hasKeys
         ? new("it is not encrypted, but the map has a FileKeyring.", Unread, "without FileKeyring")
         : new("it is encrypted, but the map has no FileKeyring.", Unread, "with the FileKeyring that wrote it");
 
-    /// <summary>Renames the file.</summary>
-    /// <returns>Sentences that say so, and how to get the entries back.</returns>
+    /// <summary>
+    /// Renames the unusable file to a free name that ends in ".corrupt" or ".unread", so that it is kept but not loaded again.
+    /// </summary>
+    /// <returns>The text for the log: the new name, the reason, and how to get the entries back.</returns>
     public string SetAside(IMapDisk disk, string path, MapFileKind kind)
     {
         HashSet<string> taken = [.. disk.List(Path.GetDirectoryName(path)!, $"*.{Ending}")];
@@ -50,13 +63,20 @@ internal sealed record FileFault(string Reason, string Ending, string? Remedy)
     }
 }
 
-/// <summary>Decides how a file that was set aside can be loaded after all.</summary>
+/// <summary>
+/// The kinds of file in which a map is saved. The kind selects the recovery steps that are logged when a file cannot be loaded.
+/// </summary>
 internal enum MapFileKind
 {
+    /// <summary>A file in which one member saves its own copy of the map.</summary>
     OfOneMember,
 
+    /// <summary>A snapshot that the instances save together at a full shutdown, and that no epoch in a registry guards.</summary>
     Snapshot,
 
-    /// <summary>The start that sets it aside records a later epoch in the registry.</summary>
+    /// <summary>
+    /// A snapshot whose epoch (its generation number) is checked against the registry. The start that sets it aside records a later epoch
+    /// there, so it can then be loaded only without the registry.
+    /// </summary>
     SnapshotWithEpoch,
 }

@@ -5,20 +5,23 @@ using Gossip.Supervision;
 namespace Gossip.Messaging.Maps;
 
 /// <summary>
-/// Reports the files and folders of maps that fail or hang. It counts the rounds of a loop that runs anyway, so it needs no timer, and a
-/// pause of the process is no hang.
+/// A watchdog for the disk I/O of maps: it logs operations that hang, and reports those that hang or fail to the health check. It
+/// measures time by the iterations of a loop that runs anyway, so it needs no timer, and a pause of the process does not count as a hang.
 /// </summary>
 internal sealed class FileWatch(MapLog log)
 {
-    /// <summary>Work that takes longer hangs.</summary>
+    /// <summary>A disk operation that runs for longer than this is reported as hanging.</summary>
     public static readonly TimeSpan Limit = TimeSpan.FromSeconds(20);
 
     private ImmutableArray<FileWork> _all = [];
 
-    /// <summary>The maps whose present hang is in the log.</summary>
+    /// <summary>The names of the maps whose disk operation hangs now and has been logged, so that each hang is logged only once.</summary>
     private string[] _logged = [];
 
-    /// <summary>At most one for each map. They only degrade, because the maps are still served from memory.</summary>
+    /// <summary>
+    /// The health conditions for the maps whose disk I/O hangs or has failed, at most one for each map. They report "degraded" and not
+    /// "unhealthy", because the maps are still served from memory.
+    /// </summary>
     public IEnumerable<Condition> Conditions => _all.GroupBy(work => work.Map).SelectMany(ofMap => ofMap.SelectMany(ConditionsOf).Take(1));
 
     public FileWork Add(ConditionKind kind, string map, string path)
@@ -28,7 +31,9 @@ internal sealed class FileWatch(MapLog log)
         return work;
     }
 
-    /// <summary>Lets time pass for the work that is under way. For one caller.</summary>
+    /// <summary>
+    /// Adds elapsed time to each running disk operation, and logs those that have newly exceeded the limit. Calls must not overlap.
+    /// </summary>
     public void Advance(TimeSpan time)
     {
         foreach (FileWork work in _all)
@@ -45,7 +50,10 @@ internal sealed class FileWatch(MapLog log)
         _logged = Array.ConvertAll(hanging, work => work.Map);
     }
 
-    /// <summary>Reports a hang until the result is disposed. While a map opens, the loop may not run yet, so this needs a timer.</summary>
+    /// <summary>
+    /// Starts a timer that logs a hang if opening a map's file takes longer than <see cref="Limit"/>. Disposing the result
+    /// stops it. This needs a timer, because the loop that measures other disk operations may not run yet.
+    /// </summary>
     public IDisposable? WatchOpening(string map, string? path, TimeProvider time) =>
         path is null ? null : time.CreateGuardedTimer(_ => LogHang(map, path), null, Limit, Timeout.InfiniteTimeSpan);
 
@@ -60,7 +68,10 @@ internal sealed class FileWatch(MapLog log)
     }
 }
 
-/// <summary>Blocking work with the file or folder of a map, which one loop does again and again. It can be read from any thread.</summary>
+/// <summary>
+/// Tracks one recurring, blocking disk operation of a map, such as saving its file: for how long the present attempt has run, and why the
+/// last one failed. The watchdog <see cref="FileWatch"/> reads that, from any thread.
+/// </summary>
 internal sealed class FileWork(ConditionKind kind, string map, string path)
 {
     private volatile Attempt? _attempt;
@@ -72,14 +83,14 @@ internal sealed class FileWork(ConditionKind kind, string map, string path)
 
     public string Path => path;
 
-    /// <summary>Why the latest attempt that has ended has failed; <see langword="null"/> if it has not.</summary>
+    /// <summary>The error message of the last finished attempt; <see langword="null"/> if it succeeded, or if none has finished.</summary>
     public string? Failure => _failure;
 
-    /// <summary>For how long the present attempt has run; zero if there is none.</summary>
+    /// <summary>For how long the running attempt has taken so far; zero if none is running.</summary>
     public TimeSpan Duration => _attempt?.Duration ?? TimeSpan.Zero;
 
-    /// <summary>Makes one attempt, on this thread.</summary>
-    /// <param name="attempt">Returns the <see cref="Failure"/>.</param>
+    /// <summary>Runs the disk operation once on the calling thread, and records that it is running and how it has ended.</summary>
+    /// <param name="attempt">The operation. It returns an error message, or <see langword="null"/> if it has succeeded.</param>
     public void Run(Func<string?> attempt)
     {
         _attempt = new Attempt();

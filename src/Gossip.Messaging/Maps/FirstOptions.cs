@@ -3,7 +3,10 @@ using Gossip.Security;
 
 namespace Gossip.Messaging.Maps;
 
-/// <summary>The options with which a map was opened. Those of a later call have no effect, so other values are reported, once.</summary>
+/// <summary>
+/// Remembers the options with which a map was first opened, and logs one warning if a later call for the same map passes different ones.
+/// Those later options have no effect.
+/// </summary>
 /// <param name="map">The name of the map.</param>
 /// <param name="first">The options, which must not change any more.</param>
 /// <param name="diagnostics">Logs the warning.</param>
@@ -28,7 +31,10 @@ internal sealed class FirstOptions(string map, ReplicatedMapOptions first, MapDi
 
     private bool _hasWarned;
 
-    /// <summary>Warns if a later call passes other values. Can be called from any thread.</summary>
+    /// <summary>
+    /// Compares the options of a later call with those that opened the map, and logs a warning that names the ignored values. It warns
+    /// only once for each map. Can be called from any thread.
+    /// </summary>
     public void Compare(ReplicatedMapOptions later)
     {
         if (Volatile.Read(ref _hasWarned))
@@ -43,7 +49,10 @@ internal sealed class FirstOptions(string map, ReplicatedMapOptions first, MapDi
         }
     }
 
-    /// <summary>An application may create a keyring with the same keys for each call.</summary>
+    /// <summary>
+    /// Returns whether two values of an option are equal. Keyrings are compared by their keys, because an application may create a new
+    /// keyring with the same keys for each call.
+    /// </summary>
     private static bool AreSame(object? one, object? other)
     {
         if (Equals(one, other))

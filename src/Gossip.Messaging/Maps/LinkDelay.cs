@@ -3,18 +3,23 @@ using Gossip.Messaging.Entries;
 namespace Gossip.Messaging.Maps;
 
 /// <summary>
-/// Tells when a message was sent, by this member's <see cref="MapClock.Age"/>. The fastest message so far counts as having taken no time. So an entry
-/// that waited for a paused member does not live longer there.
+/// Estimates when a peer sent a message, by this member's monotonic clock (<see cref="MapClock.Age"/>). It assumes that the
+/// fastest message so far took no time. An entry's remaining lifetime counts from that moment, so an entry that was delayed, for example
+/// because this member was paused, does not live longer here.
 /// </summary>
 internal sealed class LinkDelay
 {
-    /// <summary>Two clocks drift apart by less than one tick in this many.</summary>
+    /// <summary>The assumed bound on clock drift: the clocks of two machines diverge by less than one tick in this many (0.05 %).</summary>
     private const long Drift = 2000;
 
     private (long Offset, long At)? _fastest;
 
-    /// <param name="sent">The age of the sender when it sent the message.</param>
-    /// <param name="now">The age of this member.</param>
+    /// <summary>
+    /// Converts the time at which a message was sent from the sender's monotonic clock to this member's. The result is never later than
+    /// now.
+    /// </summary>
+    /// <param name="sent">The sender's <see cref="MapClock.Age"/> when it sent the message.</param>
+    /// <param name="now">This member's <see cref="MapClock.Age"/>.</param>
     public long ToOwnAge(long sent, long now)
     {
         if (_fastest is { } known && known.Offset + ((now - known.At) / Drift) is var offset && offset < now - sent)

@@ -5,8 +5,9 @@ using Gossip.Scheduling;
 namespace Gossip.Messaging.Maps;
 
 /// <summary>
-/// The application's calls that wait on one map: until this copy has caught up, and until the others have confirmed a write. The writes of
-/// one key take effect here in the order of the calls. Their confirmations overlap.
+/// Runs those calls of the application on one map that may have to wait: until the local copy has caught up with the other members, and
+/// until those have acknowledged a write. Writes to one key are applied locally in the order of the calls, but wait for their
+/// acknowledgements concurrently.
 /// </summary>
 internal sealed class MapCalls(MapReplica replica, TimeProvider time, CallerBoundary boundary, bool isSimulated)
 {
@@ -14,13 +15,19 @@ internal sealed class MapCalls(MapReplica replica, TimeProvider time, CallerBoun
 
     private TimeSpan Timeout => replica.Options.CatchUpTimeout;
 
-    /// <summary>Writes an entry, and waits for its confirmation.</summary>
+    /// <summary>
+    /// Writes an entry as soon as the local copy may be used. In a map with confirmed writes, it then waits until the other members have
+    /// acknowledged the write.
+    /// </summary>
     public ValueTask SetAsync(string key, byte[] value, bool isOwned, Lifetime? life, bool isMarked, CancellationToken cancellationToken) =>
         MayWrite(key)
             ? WaitForConfirmationAsync(replica.Set(key, value, isOwned, life, isMarked), cancellationToken)
             : SetLaterAsync(key, value, isOwned, life, isMarked, cancellationToken);
 
-    /// <summary>Removes an entry of a map with confirmed writes, and waits for its confirmation.</summary>
+    /// <summary>
+    /// Removes an entry of a map with confirmed writes as soon as the local copy may be used, and waits until the other members have
+    /// acknowledged the removal.
+    /// </summary>
     /// <returns>Whether there was an entry to remove.</returns>
     public async ValueTask<bool> RemoveAsync(string key, CancellationToken cancellationToken)
     {
@@ -44,8 +51,10 @@ internal sealed class MapCalls(MapReplica replica, TimeProvider time, CallerBoun
     }
 
     /// <summary>
-    /// The bare task of a completion runs no caller inside the library, and wakes a blocked one without the thread pool. A simulation
-    /// cannot use it, because <see cref="Task.WhenAll(Task[])"/> over such tasks continues on the pool.
+    /// Waits until the other members have acknowledged a write, or returns immediately if there is nothing to wait for. Without a
+    /// cancellable token it returns the completion's own task, which runs no caller's code inside the library, and wakes a blocked caller
+    /// without the thread pool. A simulation cannot use that shortcut, because <see cref="Task.WhenAll(Task[])"/> over such
+    /// tasks continues on the pool.
     /// </summary>
     public ValueTask WaitForConfirmationAsync(TaskCompletionSource? confirmed, CancellationToken cancellationToken)
     {
@@ -60,16 +69,28 @@ internal sealed class MapCalls(MapReplica replica, TimeProvider time, CallerBoun
             : new ValueTask(confirmed.Task);
     }
 
-    /// <summary>Carries out the writes whose wait is over, although their callers have not woken yet.</summary>
+    /// <summary>
+    /// Applies, on the calling thread, the queued writes that waited for the local copy to catch up and may now proceed. It does not wait
+    /// for their callers to resume.
+    /// </summary>
     public void ApplyDueWrites() => _order.AdvanceAll();
 
-    /// <summary>Waits until this copy may be used.</summary>
+    /// <summary>
+    /// Waits until the local copy has caught up with the other members, and may be read and written. Throws
+    /// <see cref="MapBehindException"/> if that takes longer than the map's catch-up timeout.
+    /// </summary>
     public ValueTask CatchUpAsync(CancellationToken cancellationToken) => CatchUpAsync(time.GetTimestamp(), cancellationToken);
 
-    /// <summary>Blocks until this copy may be used.</summary>
+    /// <summary>
+    /// Blocks the thread until the local copy has caught up with the other members, and may be read and written. Throws
+    /// <see cref="MapBehindException"/> if that takes longer than the map's catch-up timeout.
+    /// </summary>
     public void CatchUp() => ThrowUnless(replica.CaughtUp.Until(IsDoneWaiting, Timeout, time));
 
-    /// <summary>A copy that is behind would not know which version a write replaces.</summary>
+    /// <summary>
+    /// Returns whether a write can be applied immediately: no earlier write to the key is queued, and the local copy may be used. A copy
+    /// that is behind must wait, because it would not know which version the write replaces.
+    /// </summary>
     private bool MayWrite(string key) => !_order.HasWaiting(key) && replica.IsUsable;
 
     private ValueTask SetLaterAsync(

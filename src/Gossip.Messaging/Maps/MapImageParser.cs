@@ -4,13 +4,19 @@ using Gossip.Wire;
 
 namespace Gossip.Messaging.Maps;
 
-/// <summary>Parses the bytes of a <see cref="MapFormat"/>, which come in pieces that may end anywhere.</summary>
+/// <summary>
+/// An incremental parser for the file of a map (see <see cref="MapFormat"/>). It takes the plain bytes in chunks, which may end
+/// in the middle of an entry, and verifies the checksum at the end.
+/// </summary>
 /// <param name="map">The name of the map.</param>
-/// <param name="toOwnAge">See <see cref="MapFormat.ToOwnAge"/>.</param>
+/// <param name="toOwnAge">Converts the time of day of the save to this process's monotonic clock.</param>
 /// <param name="isWanted">Chooses the entries to keep.</param>
 internal sealed class MapImageParser(string map, Func<long, long> toOwnAge, Predicate<MapEntry> isWanted)
 {
-    /// <summary>In bytes. More than the head or any entry takes, with its flags, lengths and times.</summary>
+    /// <summary>
+    /// An upper bound, in bytes, for the header or any one entry, with its flags, lengths and times. While more bytes than this are
+    /// buffered, the next item is certain to be complete.
+    /// </summary>
     private const int LongestItem = MapEntry.MaximumValueLength + MapEntry.MaximumKeyLength + 256;
 
     private const string Damaged = "it is incomplete or damaged.";
@@ -18,13 +24,14 @@ internal sealed class MapImageParser(string map, Func<long, long> toOwnAge, Pred
     private readonly XxHash3 _hash = new();
     private readonly List<MapEntry> _entries = [];
 
-    /// <summary>Begins with the bytes that are not parsed yet.</summary>
+    /// <summary>The buffer for input that has been added but not parsed yet. That input is at its start.</summary>
     private byte[] _pending = [];
     private int _length;
     private MapImage? _image;
     private bool _hasFormerTimes;
     private bool _isForeign;
 
+    /// <summary>Adds the next chunk of the file, and parses the entries that are certain to be complete.</summary>
     /// <inheritdoc cref="Finish" path="/exception"/>
     public void Add(ReadOnlySpan<byte> piece)
     {
@@ -38,7 +45,9 @@ internal sealed class MapImageParser(string map, Func<long, long> toOwnAge, Pred
         Parse(reserve: LongestItem);
     }
 
-    /// <summary>All bytes have been added.</summary>
+    /// <summary>
+    /// Parses the remaining bytes after the last chunk was added, verifies the checksum, and returns the content of the file.
+    /// </summary>
     /// <exception cref="InvalidDataException">They are damaged, or of another map. The message ends a sentence.</exception>
     public MapImage Finish()
     {
@@ -51,7 +60,10 @@ internal sealed class MapImageParser(string map, Func<long, long> toOwnAge, Pred
         return _image ?? throw new InvalidDataException($"it is not a file of the map '{map}'.");
     }
 
-    /// <summary>Parses while more than so many bytes are left. The last eight may be the hash, so they always stay.</summary>
+    /// <summary>
+    /// Parses buffered items until at most <paramref name="reserve"/> bytes are left. The last eight bytes are always held back as well,
+    /// because they may be the checksum.
+    /// </summary>
     private void Parse(int reserve)
     {
         ReadOnlySpan<byte> bytes = _pending.AsSpan(0, Math.Max(0, _length - sizeof(ulong)));

@@ -3,17 +3,24 @@ using Gossip.Messaging.Entries;
 namespace Gossip.Messaging.Maps;
 
 /// <summary>
-/// Counts the entries that have expired or were evicted, and keeps their lapses: for as long as a member that was apart may have a version of the
-/// key that still lives, and as far as there is room.
+/// Decides how long a map keeps its lapses, which are the tombstones of expired or evicted entries. Each stays for as long as a
+/// disconnected member may have an unexpired version of its key, unless lapses take too much memory. It also counts expiries and
+/// evictions for the statistics.
 /// </summary>
 internal sealed class MapLapses(SharedEntries entries, ReplicatedMapOptions options)
 {
-    /// <summary>In ticks. Every lapse stays this long, so that it is sent. An entry that ends less than this before its time counts as expired.</summary>
+    /// <summary>
+    /// The shortest time, in ticks, for which the tombstone of an expired or evicted entry is kept, so that it can be sent to the peers.
+    /// It is also a tolerance: an entry that ends at most this long before its deadline counts as expired, and not as evicted.
+    /// </summary>
     public const long Shortest = TimeSpan.TicksPerSecond;
 
     private readonly PriorityQueue<ExpiringEntry, long> _kept = new();
 
-    /// <summary>The most bytes that lapses take.</summary>
+    /// <summary>
+    /// The memory budget, in bytes, for the tombstones of expired and evicted entries: a sixteenth of the map's limit, or 16 MiB without
+    /// one.
+    /// </summary>
     public long Room { get; } = (options.MaximumMemory ?? 256 << 20) / 16;
 
     public long Memory { get; private set; }
@@ -35,7 +42,10 @@ internal sealed class MapLapses(SharedEntries entries, ReplicatedMapOptions opti
         Memory += lapse.Memory;
     }
 
-    /// <summary>Forgets the lapses that are no longer needed, or too many.</summary>
+    /// <summary>
+    /// Drops the tombstones of expired or evicted entries whose retention time is over. While the rest exceed their memory budget, it
+    /// also drops those that are due next.
+    /// </summary>
     public void Forget(long now, MapLinks links)
     {
         while (_kept.TryPeek(out ExpiringEntry? lapse, out long until) && (until <= now || Memory > Room))

@@ -4,28 +4,44 @@ using Gossip.Messaging.Entries;
 namespace Gossip.Messaging.Maps;
 
 /// <summary>
-/// Renews entries, and ends those that have expired or do not fit. The member that ends an entry sends its lapse to the others, so that all copies
-/// stay equal. Only an end that no renewal can move needs no message. Guarded by <see cref="MapReplica"/>.
+/// Handles expiry and eviction for one copy of a map: it renews entries that are used, and removes those that have expired or do not fit.
+/// The member that removes an entry sends a tombstone (a lapse) to the others, so that all copies stay equal. Only a fixed expiry needs
+/// no message, because no renewal can move it. Guarded by <see cref="MapReplica"/>.
 /// </summary>
 internal sealed class MapLifetimes(MapState map, MapLinks links, MapEntries entries)
 {
-    /// <summary>At most this many entries end in one sweep, which keeps the lock for some milliseconds.</summary>
+    /// <summary>
+    /// How many expired entries one sweep removes at most, which holds the map's lock for some milliseconds. A very large map has a
+    /// higher limit, in proportion to its size.
+    /// </summary>
     public const int MostEnded = 5000;
 
-    /// <summary>A map with millions of entries ends one in this many instead, so that its watchers do not wait for minutes.</summary>
+    /// <summary>
+    /// The divisor that scales a sweep to a very large map: one sweep may remove one in this many of the entries that have an expiry. So
+    /// with millions of entries, watchers do not wait for minutes to learn of an expiry.
+    /// </summary>
     private const int EndedShare = 160;
 
-    /// <summary>In ticks. Reads that move no deadline only decide the order of eviction, so they are told at most this often.</summary>
+    /// <summary>
+    /// The shortest time, in ticks, between two reports to the peers that a cache entry was read, if the reads do not extend its expiry.
+    /// Such reads only affect the order of eviction.
+    /// </summary>
     private const long ReadInterval = 10 * TimeSpan.TicksPerSecond;
 
     private readonly SharedEntries _shared = map.Contents.Shared;
     private readonly ConcurrentQueue<ExpiringEntry> _touched = new();
     private readonly EvictionOrder? _order = map.Contents.Shared.Kinds is { } kinds ? new(map, kinds) : null;
 
-    /// <summary>Whether more entries have expired than one sweep ends. The members' copies differ until all have caught up.</summary>
+    /// <summary>
+    /// Whether the last sweep reached its limit and left expired entries behind. The members' copies differ until each has removed them
+    /// all.
+    /// </summary>
     public bool HasBacklog { get; private set; }
 
-    /// <summary>Renews an entry here. The others are told by <see cref="SendRenewals"/>. Can be called from any thread, without the lock.</summary>
+    /// <summary>
+    /// Records a use of an entry: it extends a sliding expiry locally, and in a cache notes a read for the order of eviction.
+    /// <see cref="SendRenewals"/> tells the peers later. Can be called from any thread, without the lock.
+    /// </summary>
     /// <returns>Whether its deadline has moved.</returns>
     public bool Touch(ExpiringEntry entry, long now, bool isRead)
     {
@@ -44,6 +60,9 @@ internal sealed class MapLifetimes(MapState map, MapLinks links, MapEntries entr
         return hasMoved;
     }
 
+    /// <summary>
+    /// Queues a renewal for all peers for each entry whose use <see cref="Touch"/> has recorded since the last call.
+    /// </summary>
     public void SendRenewals()
     {
         long now = map.Now;
@@ -57,8 +76,10 @@ internal sealed class MapLifetimes(MapState map, MapLinks links, MapEntries entr
         }
     }
 
-    /// <summary>Ends the entries that have expired, the earliest first.</summary>
-    /// <param name="hasAllRenewals">Whether this copy is current. If not, it leaves the entries that may have been renewed.</param>
+    /// <summary>Removes expired entries, the earliest deadline first, up to a limit for each call.</summary>
+    /// <param name="hasAllRenewals">
+    /// Whether this copy is up to date. If not, entries with a sliding expiry stay, because another member may have renewed them.
+    /// </param>
     public void Sweep(bool hasAllRenewals)
     {
         long now = map.Clock.Age;
@@ -84,10 +105,12 @@ internal sealed class MapLifetimes(MapState map, MapLinks links, MapEntries entr
         HasBacklog = expiries.FindDue(now, includesSliding: hasAllRenewals) is not null;
     }
 
-    /// <summary>Evicts entries until the rest fit.</summary>
+    /// <summary>Evicts entries until the map is within its own <see cref="ReplicatedMapOptions.MaximumMemory"/>.</summary>
     public void Evict() => EvictTo(map.Options.MaximumMemory);
 
-    /// <summary>Evicts entries until the rest fit into this many bytes.</summary>
+    /// <summary>
+    /// Evicts entries, on all members, until the map needs at most this many bytes. Does nothing if the limit is <see langword="null"/>.
+    /// </summary>
     public void EvictTo(long? limit)
     {
         while (map.Contents.Exceeds(limit) && _order!.Next() is { } entry)

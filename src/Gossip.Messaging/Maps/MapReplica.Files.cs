@@ -2,20 +2,30 @@ using Gossip.Messaging.Entries;
 
 namespace Gossip.Messaging.Maps;
 
-/// <summary>What saving and loading need of a map.</summary>
+/// <summary>
+/// The part of a map's local copy that exports its entries for a file, and imports them from a file, a snapshot or journals.
+/// </summary>
 internal sealed partial class MapReplica
 {
-    /// <summary>Whether all instances save it together, in a snapshot with journals.</summary>
+    /// <summary>
+    /// Whether the instances save this map together, in one snapshot with journals at a full shutdown, and not each in a file of its own.
+    /// </summary>
     public bool IsSavedTogether => Options is { ConfirmWrites: true, SaveOnlyAtStop: true, File: not null };
 
-    /// <summary>Returns what a file keeps.</summary>
+    /// <summary>
+    /// Captures what is written to the map's file: the shared entries and tombstones, their hash, and the time up to which tombstones
+    /// were dropped. It does no I/O.
+    /// </summary>
     public MapImage Save() => Read(() => new MapImage(_map.History.Forgotten, _map.Contents.Shared.Hash, [.. _map.Contents.Shared.All]));
 
-    /// <summary>Returns this copy's own version of an entry, unless it is older. Can be called from any thread.</summary>
+    /// <summary>
+    /// Returns the version of the entry's key that this copy holds, if that is the same as the given one or newer; otherwise
+    /// <see langword="null"/>. Can be called from any thread.
+    /// </summary>
     public MapEntry? FindSameOrLater(MapEntry entry) =>
         _map.Contents.Shared.Find(entry.Key, entry.KeyHash) is { } own && !entry.Replaces(own) ? own : null;
 
-    /// <summary>Takes over what the file of this member has kept.</summary>
+    /// <summary>Merges the whole content of this member's own file into the local copy. The newer version of each key wins.</summary>
     public void Load(MapImage image)
     {
         lock (_gate)
@@ -26,8 +36,8 @@ internal sealed partial class MapReplica
     }
 
     /// <summary>
-    /// Shows the entries of a snapshot to the readers that accept old values, until the map is served. They are no part of this copy, so
-    /// they are neither sent nor saved.
+    /// Makes the entries of a snapshot visible to readers that accept stale values, until the map serves. They are not merged into this
+    /// copy, so they are neither sent to peers nor saved.
     /// </summary>
     public void Preview(IEnumerable<MapEntry> entries, MapChanges journals)
     {
@@ -43,7 +53,10 @@ internal sealed partial class MapReplica
         }
     }
 
-    /// <summary>Takes over some entries of a file. The later version of each key wins, even if it has expired since.</summary>
+    /// <summary>
+    /// Merges some of a file's entries into the local copy, and applies their renewals from the journals. The newer version of each key
+    /// wins, even if it has expired since. <see cref="EndLoad"/> must follow the last part.
+    /// </summary>
     public void LoadPart(IEnumerable<MapEntry> entries, MapChanges journals)
     {
         _map.AssertLocked();
@@ -60,10 +73,13 @@ internal sealed partial class MapReplica
         bool IsInJournals(string key) => journals.ContainsKey((key, MapOffer.Shared)) || journals.ContainsKey((key, MapOffer.Renewal));
     }
 
-    /// <summary>Only now does this copy claim the writes of the file. Earlier, it would take those that it lacks for removed.</summary>
-    /// <param name="forgotten">The <see cref="MapImage.Forgotten"/>.</param>
+    /// <summary>
+    /// Finishes loading a file: it applies the journals' renewals, records the file's writes as received, and evicts what does not fit.
+    /// The writes are recorded only now, because this copy would otherwise take entries that are not loaded yet for removed.
+    /// </summary>
+    /// <param name="forgotten">The time up to which the file's writer had dropped its tombstones.</param>
     /// <param name="writes">The latest write of each writer, if the file has all their earlier ones.</param>
-    /// <param name="journals">What the journals have.</param>
+    /// <param name="journals">The changes that were read from the snapshot's journals.</param>
     public void EndLoad(long forgotten, IEnumerable<Stamp> writes, MapChanges journals)
     {
         _map.AssertLocked();

@@ -5,7 +5,10 @@ namespace Gossip.Messaging.Maps;
 /// <content>What has happened to a key lately.</content>
 internal sealed partial class MapReplica
 {
-    /// <inheritdoc cref="ReplicatedMap{T}.MayHaveChanged"/>
+    /// <summary>
+    /// Returns whether a shared entry was written or removed within the given time, going by its timestamp in this copy. Also returns
+    /// <see langword="true"/> if differing clocks or dropped tombstones leave that open.
+    /// </summary>
     /// <param name="key">The key.</param>
     /// <param name="within">Says how far to look back. It is called after the clocks are read, so a pause only looks further back.</param>
     public bool MayHaveChanged(string key, Func<TimeSpan> within)
@@ -23,7 +26,10 @@ internal sealed partial class MapReplica
         }
     }
 
-    /// <summary>Returns whether the last change of a key is from this process, or from the linked one of one of these members.</summary>
+    /// <summary>
+    /// Returns whether the latest version of a key was written by this process, or by the currently connected process of one of the named
+    /// members. A write from before such a member's restart does not count.
+    /// </summary>
     public bool IsFromSelfOr(string key, IReadOnlySet<string> members)
     {
         lock (_gate)
@@ -34,7 +40,10 @@ internal sealed partial class MapReplica
         }
     }
 
-    /// <summary>Returns the keys that were lately removed by a call, as far as this copy remembers.</summary>
+    /// <summary>
+    /// Returns the keys that were explicitly removed within the given time, and whose tombstones this copy still has. Expired and evicted
+    /// entries are not included.
+    /// </summary>
     public string[] FindRemoved(TimeSpan within)
     {
         long since = _map.TimeAt(Clock.Age) - within.Ticks;

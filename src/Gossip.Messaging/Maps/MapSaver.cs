@@ -3,15 +3,23 @@ using Gossip.Supervision;
 
 namespace Gossip.Messaging.Maps;
 
-/// <summary>Loads and saves a map that has a file for itself, and reports what fails. Calls block, and come one at a time.</summary>
+/// <summary>
+/// Loads and saves a map that this member keeps in a file of its own, and not in a snapshot of all instances. It logs failures instead of
+/// throwing. Its calls block, and must not overlap.
+/// </summary>
 internal sealed class MapSaver(MapReplica replica, MapFile file, MapDiagnostics diagnostics)
 {
     private readonly FileWork _work = diagnostics.Files.Add(ConditionKind.MapFile, replica.Name, file.FullName);
 
-    /// <summary>Whether the file could not be read. It may be good, so it must not be overwritten.</summary>
+    /// <summary>
+    /// Whether the first attempt to read the file has failed, and no later one has succeeded. The file may be intact, so it must not be
+    /// overwritten until it has been read.
+    /// </summary>
     private bool _isUnread;
 
-    /// <summary>Reads the file for the first time.</summary>
+    /// <summary>
+    /// Loads the file into the map when the map opens. If that fails, it logs the error, and the map starts without the file's entries.
+    /// </summary>
     [SuppressMessage("Design", "CA1031", Justification = "Whatever is wrong with a file, the map starts.")]
     public void Open()
     {
@@ -27,11 +35,15 @@ internal sealed class MapSaver(MapReplica replica, MapFile file, MapDiagnostics 
         }
     }
 
-    /// <param name="isLast">Whether the messenger ends.</param>
+    /// <summary>
+    /// Writes the map to its file if it has changed. A map that is saved only at shutdown is written only by the last call. Failures go
+    /// to the log and the health check.
+    /// </summary>
+    /// <param name="isLast">Whether this is the last call, because the messenger stops.</param>
     /// <param name="isClosed">Whether the map has been closed.</param>
     public void Save(bool isLast, bool isClosed) => _work.Run(() => TrySave(isLast, isClosed));
 
-    /// <returns>Why it has failed, if it has.</returns>
+    /// <returns>The error message; <see langword="null"/> on success.</returns>
     [SuppressMessage("Design", "CA1031", Justification = "One file that cannot be written costs only itself.")]
     private string? TrySave(bool isLast, bool isClosed)
     {

@@ -5,18 +5,25 @@ using Gossip.Wire;
 namespace Gossip.Messaging.Maps;
 
 /// <summary>
-/// Sends batches to one linked member in pieces, and counts what that has handled. At most <see cref="Size"/> bytes are on their way, so a
-/// large map does not hold up others and a slow member costs little memory.
+/// Flow control for what a map sends to one peer. It splits each batch (of entries, timestamps or hashes) into pieces, and has room for
+/// another piece only while fewer than <see cref="Size"/> bytes are unacknowledged. So a large map does not hold up others, and
+/// a slow peer costs little memory.
 /// </summary>
 internal sealed class SendWindow(Connection connection, MapState map)
 {
-    /// <summary>In bytes. Longer batches are sent in pieces of this length.</summary>
+    /// <summary>The most bytes of a batch that one message carries. A longer batch is split into pieces of this length.</summary>
     public const int PieceLength = 256 << 10;
 
-    /// <summary>In bytes: a full second of a link with 10 Mbit/s, or 1 ms of data at 10 Gbit/s.</summary>
+    /// <summary>
+    /// The number of unacknowledged bytes at which sending to the peer pauses. It is about a second of data at 10 Mbit/s, or 1 ms at 10
+    /// Gbit/s.
+    /// </summary>
     public const int Size = 1 << 20;
 
-    /// <summary>For each batch on its way: the bytes up to its end, and <see cref="SentOffers"/> after it.</summary>
+    /// <summary>
+    /// The batches that were sent but not yet acknowledged, the oldest first. Each has the total of bytes sent up to its end, and the
+    /// sequence number of the latest local change that the peer will have with it.
+    /// </summary>
     private readonly Queue<(long End, long Offer)> _unconfirmed = new();
     private ReadOnlyMemory<byte> _rest;
     private long _batchOffers;
@@ -25,27 +32,38 @@ internal sealed class SendWindow(Connection connection, MapState map)
 
     public long HandledBytes { get; private set; }
 
-    /// <summary>The <see cref="MapContents.Offers"/> that the batches cover which were sent whole.</summary>
+    /// <summary>
+    /// The sequence number (<see cref="MapContents.Offers"/>) up to which the map's local changes have been sent to the peer in
+    /// complete batches.
+    /// </summary>
     public long SentOffers { get; private set; }
 
-    /// <summary>The same for the batches that the member has handled.</summary>
+    /// <summary>
+    /// The sequence number (<see cref="MapContents.Offers"/>) up to which the peer has acknowledged the map's local changes.
+    /// </summary>
     public long HandledOffers { get; private set; }
 
-    /// <summary>Whether pieces of a batch are still to be sent.</summary>
+    /// <summary>Whether the current batch has bytes that are not sent yet. The next batch can begin only when it has none.</summary>
     public bool HasPieces => !_rest.IsEmpty;
 
     public bool HasRoom => SentBytes - HandledBytes < Size;
 
-    /// <summary>Takes the next batch, which must not change until its last piece is sent.</summary>
+    /// <summary>
+    /// Sets the batch that <see cref="SendPiece"/> sends next. Its bytes are not copied, so they must not change until the last
+    /// piece is sent.
+    /// </summary>
     /// <param name="batch">The batch.</param>
-    /// <param name="offers">The <see cref="MapContents.Offers"/> that it covers, together with the earlier ones.</param>
+    /// <param name="offers">The sequence number up to which this batch and the earlier ones contain all local changes.</param>
     public void Begin(ReadOnlyMemory<byte> batch, long offers)
     {
         _rest = batch;
         _batchOffers = offers;
     }
 
-    /// <summary>Sends the next piece of the batch.</summary>
+    /// <summary>
+    /// Sends the peer the next piece of the current batch, of at most <see cref="PieceLength"/> bytes, and counts it as
+    /// unacknowledged.
+    /// </summary>
     /// <param name="flushes">Whether the caller flushes the connection.</param>
     public void SendPiece(bool flushes)
     {
@@ -71,7 +89,10 @@ internal sealed class SendWindow(Connection connection, MapState map)
         }
     }
 
-    /// <summary>Takes note that the member has handled this many bytes.</summary>
+    /// <summary>
+    /// Records that the peer has acknowledged this many more bytes. That frees room in the window, and advances
+    /// <see cref="HandledOffers"/> past the batches that are now fully acknowledged.
+    /// </summary>
     public void Acknowledge(int length)
     {
         if (length < 0 || length > SentBytes - HandledBytes)

@@ -3,37 +3,56 @@ using Gossip.Messaging.Entries;
 namespace Gossip.Messaging.Maps;
 
 /// <summary>
-/// The entries that one linked member is still to be sent. It holds keys, not versions: each key is sent once, with what it means when its
-/// turn comes.
+/// The queue of map entries that must still be sent to one peer. It holds keys, and looks up each key's version only when it is sent. So
+/// several writes to a key that is still queued are sent as one.
 /// </summary>
 internal sealed class WaitingKeys(MapState map)
 {
-    /// <summary>More waiting keys than this, besides entries and removals, are only possible if the member takes nothing for a long time.</summary>
+    /// <summary>
+    /// By how many keys the queue may exceed what the map's entries and tombstones can account for, before it overflows and is dropped.
+    /// That can only happen if the peer takes nothing for a long time.
+    /// </summary>
     private const int MaximumForgottenKeys = 200_000;
 
-    /// <summary>Queues that have grown beyond this many items give their memory back when they are empty.</summary>
+    /// <summary>
+    /// The largest capacity, in keys, that the queue keeps when it runs empty. If it has grown beyond this, its memory is released.
+    /// </summary>
     private const int KeptCapacity = 4096;
 
     private readonly MapContents _contents = map.Contents;
     private readonly Queue<(string Key, MapOffer Kind, long Offer)> _keys = new();
     private readonly HashSet<(string Key, MapOffer Kind)> _isWaiting = [];
 
-    /// <summary>The removals and lapses of waiting keys that the map has forgotten.</summary>
+    /// <summary>
+    /// The tombstones, by key, that the map has dropped while their keys were still queued. They are kept here until they have been sent.
+    /// </summary>
     private readonly Dictionary<string, MapEntry> _forgotten = new(StringComparer.Ordinal);
 
-    /// <summary>The buckets of which the member has nothing. Their keys are queued when no others wait.</summary>
+    /// <summary>
+    /// The indexes of the hash buckets that are empty at the peer, and so must be sent whole. The keys of such a bucket are queued only
+    /// when no other keys wait.
+    /// </summary>
     private readonly Queue<int> _missing = new();
 
-    /// <summary>Whether the member fell so far behind that the keys were dropped.</summary>
+    /// <summary>
+    /// Whether the queue has overflowed because the peer did not keep up. Its keys were dropped, and no more are queued. The link then
+    /// fails at the peer's next acknowledgement.
+    /// </summary>
     public bool IsOverrun { get; private set; }
 
-    /// <summary>The number of keys and buckets.</summary>
+    /// <summary>The number of single keys that wait to be sent, plus the number of hash buckets that wait to be sent whole.</summary>
     public int Count => _keys.Count + _missing.Count;
 
-    /// <summary>Whether each key that was offered has gone into a batch. Buckets may still wait.</summary>
+    /// <summary>
+    /// Whether each key that was queued has been written into a batch for the peer, and none was lost in an overflow. Whole buckets may
+    /// still wait to be sent.
+    /// </summary>
     public bool HasTakenAllOffers => _keys.Count == 0 && !IsOverrun;
 
-    /// <summary>The <see cref="MapContents.Offers"/> up to which all keys have gone into a batch.</summary>
+    /// <summary>
+    /// The sequence number (<see cref="MapContents.Offers"/>) up to which all local changes have left this queue in a batch for
+    /// the peer; 0 after an overflow.
+    /// </summary>
     public long TakenOffers
     {
         get
@@ -47,7 +66,10 @@ internal sealed class WaitingKeys(MapState map)
         }
     }
 
-    /// <summary>Queues a key, unless it waits already.</summary>
+    /// <summary>
+    /// Queues a key, so that its latest version or renewal is sent to the peer, unless it is already queued for that. If the queue grows
+    /// too long, all keys are dropped and <see cref="IsOverrun"/> is set.
+    /// </summary>
     public void Add(string key, MapOffer kind)
     {
         if (IsOverrun || !_isWaiting.Add((key, kind)))
@@ -65,7 +87,9 @@ internal sealed class WaitingKeys(MapState map)
         }
     }
 
-    /// <summary>The map forgets a removal or a lapse.</summary>
+    /// <summary>
+    /// Keeps a tombstone that the map is dropping, if its key is still queued, so that the peer still learns of the removal.
+    /// </summary>
     public void KeepUntilSent(MapEntry removal)
     {
         if (_isWaiting.Contains((removal.Key, MapOffer.Shared)))
@@ -74,7 +98,9 @@ internal sealed class WaitingKeys(MapState map)
         }
     }
 
-    /// <summary>Queues all entries of a bucket.</summary>
+    /// <summary>
+    /// Queues a whole hash bucket, of which the peer has no entries. Its entries are sent after the single keys that wait.
+    /// </summary>
     public void AddBucket(int bucket)
     {
         if (_contents.Shared.Hashes[bucket] != 0 && !_missing.Contains(bucket))
@@ -85,7 +111,10 @@ internal sealed class WaitingKeys(MapState map)
 
     public void ForgetBuckets() => _missing.Clear();
 
-    /// <summary>Takes as many entries as fit into the batch, in a form that the member of the link understands.</summary>
+    /// <summary>
+    /// Moves as many queued entries into the batch as fit. For a peer of an older release, it leaves out or replaces those that the peer
+    /// would not understand.
+    /// </summary>
     public void Fill(MapWriter batch, MapLink link)
     {
         WriteEntries(batch, link);

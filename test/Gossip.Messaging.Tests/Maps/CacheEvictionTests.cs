@@ -136,7 +136,10 @@ public sealed class CacheEvictionTests
         Assert.That(map.Capacity, Is.EqualTo(Limit));
     }
 
-    /// <summary>Refreshes each entry after its write, as the session middleware does.</summary>
+    /// <summary>
+    /// Writes numbered entries on one member, and returns their keys. It refreshes each entry after its write, as the session middleware
+    /// does.
+    /// </summary>
     private static string[] Write(MapCluster maps, int member, string prefix, int count, MapExpiry expiry, bool areRead = false)
     {
         string[] keys = [.. Enumerable.Range(0, count).Select(i => $"{prefix}{i}")];

@@ -3,12 +3,12 @@ using Gossip.Messaging.Maps;
 
 namespace Gossip.Messaging.Tests.Maps;
 
-/// <summary>When the ticks of a map end its entries, and what that costs.</summary>
+/// <summary>Tests when a map's periodic sweep removes expired entries, and how much work and memory that takes.</summary>
 public sealed class ExpirySweepTests
 {
     private const int MostEnded = MapLifetimes.MostEnded;
 
-    /// <summary>One page of each heap.</summary>
+    /// <summary>The capacity, in entries, to which an emptied expiry queue shrinks: one page for each of its two heaps.</summary>
     private const int SmallestCapacity = 512;
 
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);

@@ -15,7 +15,9 @@ internal sealed class FullCacheRun : IDisposable
 
     private static readonly MapExpiry[] Brief = [new() { Sliding = TimeSpan.FromSeconds(1) }, new() { After = TimeSpan.FromSeconds(1) }];
 
-    /// <summary>Enough keys in one bucket that it is compared in slices.</summary>
+    /// <summary>
+    /// Keys that all fall into one hash bucket. They are enough that members compare that bucket by the hashes of its slices.
+    /// </summary>
     private static readonly string[] Crowd = [.. LargeBucketTests.Keys("user").Take(48)];
 
     private readonly KeyValuePair<string, object?> _tag = new("run", Guid.NewGuid());
@@ -30,7 +32,9 @@ internal sealed class FullCacheRun : IDisposable
     private readonly int[] _limits;
     private readonly Records _records;
 
-    /// <summary>The keys of the values whose tags were removed, and of their records.</summary>
+    /// <summary>
+    /// For each tag that the run has removed: the key of the value that had the tag, and the key of the record that invalidates it.
+    /// </summary>
     private readonly List<(string Value, string Record)> _invalidated = [];
     private int _writes;
     private bool _wasFull;
@@ -49,7 +53,10 @@ internal sealed class FullCacheRun : IDisposable
         Tell($"seed {seed}, latency {latency.TotalSeconds}, records: {records}");
     }
 
-    /// <summary>Whether tags are removed, and which instances know the entries that their records apply to.</summary>
+    /// <summary>
+    /// Whether a run removes tags, and if so, whether all or only some instances can recognize the entries that a tag's invalidation
+    /// record applies to.
+    /// </summary>
     public enum Records
     {
         None,
@@ -57,7 +64,10 @@ internal sealed class FullCacheRun : IDisposable
         ScopedOnSome,
     }
 
-    /// <summary>An instance without the scope lets records displace the logins that have no sliding expiry.</summary>
+    /// <summary>
+    /// The expiries from which a login's is drawn. If some instances have no invalidation scope, only the sliding one is used, because
+    /// such an instance evicts other logins to get rid of old invalidation records.
+    /// </summary>
     private MapExpiry[] LoginExpiries => _records == Records.ScopedOnSome ? Lasting[..1] : Lasting;
 
     public void Live()
@@ -159,7 +169,7 @@ internal sealed class FullCacheRun : IDisposable
         return $"{user.Key}={user.Possible[0]}{(reads ? " read" : "")} at {instance.Node.Name}";
     }
 
-    /// <summary>Removes more keys than any instance remembers, while users come.</summary>
+    /// <summary>Removes so many keys that every instance drops older tombstones. In half of the cases, a user visits meanwhile.</summary>
     private void Purge()
     {
         Instance instance = Pick(_present);
@@ -179,7 +189,10 @@ internal sealed class FullCacheRun : IDisposable
         _cluster.Run(() => purge);
     }
 
-    /// <summary>Writes more than fits. Its long keys also use up the room for remembering evictions.</summary>
+    /// <summary>
+    /// Writes more entries than fit into the cache, to force evictions. Their long keys also use up the memory for the tombstones of
+    /// evicted entries.
+    /// </summary>
     private void Flood()
     {
         Advance(0.2);
@@ -244,7 +257,7 @@ internal sealed class FullCacheRun : IDisposable
         }
     }
 
-    /// <summary>Takes a minority away, sometimes in the middle of a write.</summary>
+    /// <summary>Pauses a minority of the instances, or cuts it off by a network partition, sometimes in the middle of a write.</summary>
     /// <returns>What ends the fault.</returns>
     private Action BeginFault()
     {
@@ -282,7 +295,10 @@ internal sealed class FullCacheRun : IDisposable
         }
     }
 
-    /// <summary>The session middleware refreshes on an instance that does not serve too.</summary>
+    /// <summary>
+    /// Waits until the instances that were paused or cut off serve again, and checks the cache meanwhile. First they refresh some
+    /// sessions, as the session middleware does even on an instance that does not serve.
+    /// </summary>
     private void Return()
     {
         _away.ForEach(instance => Array.ForEach(_users[.._random.Next(_users.Length)], user => instance.Map.Touch(user.Key)));
@@ -361,10 +377,12 @@ internal sealed class FullCacheRun : IDisposable
     {
         public string Key => key;
 
-        /// <summary>The last confirmed value, and what else a read may return.</summary>
+        /// <summary>
+        /// The values that a read of this user's key may return: the last confirmed one, and the outcomes of unconfirmed writes.
+        /// </summary>
         public List<string?> Possible { get; set; } = [null];
 
-        /// <summary>Whether its entry was read, so that no flood may evict it.</summary>
+        /// <summary>Whether this user's cache entry was read, so that a flood of unread entries must not evict it.</summary>
         public bool IsInUse { get; set; }
     }
 }

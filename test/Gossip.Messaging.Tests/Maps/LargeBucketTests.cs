@@ -3,7 +3,7 @@ using Gossip.Messaging.Maps;
 
 namespace Gossip.Messaging.Tests.Maps;
 
-/// <summary>One bucket is as full as all are in a map of a million entries.</summary>
+/// <summary>Tests the comparison of copies with one hash bucket that is as full as all are in a map of a million entries.</summary>
 public sealed class LargeBucketTests
 {
     /// <summary>Keys that are all in the same bucket.</summary>

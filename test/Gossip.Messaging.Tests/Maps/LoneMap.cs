@@ -36,7 +36,9 @@ internal sealed class LoneMap
 
     public void Touch(string key) => Lifetimes.Touch((ExpiringEntry)Contents.Find(key)!, Age, isRead: false);
 
-    /// <summary>Forgets the removals and lapses that are due, as the end of every operation does.</summary>
+    /// <summary>
+    /// Drops the tombstones that are due, of removed, expired and evicted entries, as the map does at the end of every operation.
+    /// </summary>
     public void Pump() => _links.Pump(flushes: false);
 
     public void Tick(bool isBehind = false)
@@ -55,7 +57,7 @@ internal sealed class LoneMap
         return watcher;
     }
 
-    /// <summary>Reads all changes, and returns the keys of the removals in their order.</summary>
+    /// <summary>Reads all pending changes from a watcher, and returns the keys that were removed, in order.</summary>
     public static List<string> TakeEnded(MapSubscription watcher)
     {
         List<string> ended = [];

@@ -11,7 +11,7 @@ internal sealed class MapCluster : IDisposable
     private readonly ReplicatedMapOptions _options;
     private readonly List<ReplicatedMap<string>> _maps = [];
 
-    /// <summary>The first member is the oldest.</summary>
+    /// <summary>Starts the given number of members, one after another, so the first is the oldest.</summary>
     public MapCluster(int members, ReplicatedMapOptions options, MessengerOptions? messengers = null)
     {
         _options = options;
@@ -66,7 +66,7 @@ internal sealed class MapCluster : IDisposable
 
     public bool Remove(int member, string key) => Cluster.Run(async () => await _maps[member].RemoveAsync(key));
 
-    /// <summary>Returns the bytes that the members send each other meanwhile.</summary>
+    /// <summary>Lets virtual time pass, and returns how many bytes the members have sent each other over streams meanwhile.</summary>
     public long Advance(double seconds)
     {
         long before = Cluster.Network.Statistics.StreamBytesSent;
@@ -74,7 +74,7 @@ internal sealed class MapCluster : IDisposable
         return Cluster.Network.Statistics.StreamBytesSent - before;
     }
 
-    /// <summary>Waits until the members are linked again, and have compared their copies.</summary>
+    /// <summary>Ends a network partition, and waits until the members are linked again and have compared their copies.</summary>
     public void Heal(IDisposable partition)
     {
         partition.Dispose();

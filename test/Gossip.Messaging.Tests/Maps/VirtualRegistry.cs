@@ -3,7 +3,9 @@ using Gossip.Simulation;
 
 namespace Gossip.Messaging.Tests.Maps;
 
-/// <summary>A registry of a simulation. An entry lasts for 15 s after its node has paused, ended or lost the registry.</summary>
+/// <summary>
+/// A simulated registry of running instances. An entry lasts for 15 s after its node has paused, ended or lost access to the registry.
+/// </summary>
 internal sealed class VirtualRegistry(VirtualCluster cluster)
 {
     private readonly List<Entry> _entries = [];
@@ -12,7 +14,7 @@ internal sealed class VirtualRegistry(VirtualCluster cluster)
 
     private TimeSpan Now => cluster.Elapsed;
 
-    /// <summary>Returns the view of a node that is about to start.</summary>
+    /// <summary>Registers a node that is about to start, and returns its entry, through which the node sees the registry.</summary>
     public Entry Add()
     {
         _entries.Add(new Entry(this, [.. Alive]));
@@ -25,13 +27,18 @@ internal sealed class VirtualRegistry(VirtualCluster cluster)
 
         public VirtualNode? Node { get; set; }
 
-        /// <summary>Knows the instances that drain. They are no members, and keep their entries.</summary>
+        /// <summary>
+        /// The node's messenger. Its links show the instances that are draining, which are no longer members but still have registry
+        /// entries.
+        /// </summary>
         public Messenger? Messenger { get; set; }
 
-        /// <summary>Since when it has not been renewed.</summary>
+        /// <summary>
+        /// The virtual time at which the node stopped renewing this registry entry; <see langword="null"/> while it renews it.
+        /// </summary>
         public TimeSpan? Stopped { get; set; }
 
-        /// <summary>Since when its node has not reached the registry.</summary>
+        /// <summary>The virtual time at which the node lost access to the registry; <see langword="null"/> while it has access.</summary>
         public TimeSpan? CutOff { get; set; }
 
         public bool IsWatched => true;
