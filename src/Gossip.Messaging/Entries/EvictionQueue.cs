@@ -12,7 +12,7 @@ internal sealed class EvictionQueue(SharedEntries entries, EntryKinds kinds, Ent
     /// </summary>
     private const int SampleLength = 4096;
 
-    private readonly Queue<(string Key, long Rank)> _chosen = new();
+    private readonly Queue<(string Key, long Rank)> _candidates = new();
     private int _nextBucket;
 
     /// <summary>
@@ -24,7 +24,7 @@ internal sealed class EvictionQueue(SharedEntries entries, EntryKinds kinds, Ent
     {
         while (kinds[kind] > 0)
         {
-            if (!_chosen.TryPeek(out (string Key, long Rank) next))
+            if (!_candidates.TryPeek(out (string Key, long Rank) next))
             {
                 Choose();
             }
@@ -34,7 +34,7 @@ internal sealed class EvictionQueue(SharedEntries entries, EntryKinds kinds, Ent
             }
             else
             {
-                _chosen.Dequeue();
+                _candidates.Dequeue();
             }
         }
 
@@ -51,7 +51,7 @@ internal sealed class EvictionQueue(SharedEntries entries, EntryKinds kinds, Ent
         int count = (sample.Count + 7) / 8;
         foreach (MapEntry entry in sample.OrderBy(entry => (RankOf(entry), entry.Change)).Take(count))
         {
-            _chosen.Enqueue((entry.Key, RankOf(entry)));
+            _candidates.Enqueue((entry.Key, RankOf(entry)));
         }
     }
 

@@ -16,13 +16,13 @@ internal sealed class InvalidationQueue(SharedEntries entries, EntryKinds kinds,
     /// <summary>
     /// About this many entries at most are queued for eviction in one scan of the map, because the map is locked during the scan.
     /// </summary>
-    private const int MostChosen = 8192;
+    private const int MaximumQueuedPerScan = 8192;
 
     /// <summary>
     /// How long after an invalidation record, in ticks, a value can be written and still be invalidated by it. A record is sorted as if
     /// it were this much younger, so that such values are evicted before it.
     /// </summary>
-    private const long LateWrite = TimeSpan.TicksPerSecond;
+    private const long LateWriteMargin = TimeSpan.TicksPerSecond;
 
     /// <summary>
     /// How far into the future, in ticks, the renewal time on the tombstone of an evicted, possibly invalidated entry is set, so that the
@@ -33,7 +33,7 @@ internal sealed class InvalidationQueue(SharedEntries entries, EntryKinds kinds,
 
     /// <summary>
     /// The keys that are queued for eviction, the oldest first: all invalidation records up to the cutoff time
-    /// <see cref="_chosenUpTo"/>, and the entries up to then that a record may apply to.
+    /// <see cref="_cutoff"/>, and the entries up to then that a record may apply to.
     /// </summary>
     private readonly PriorityQueue<string, (long Rank, long Change)> _chosen = new();
 
@@ -42,10 +42,10 @@ internal sealed class InvalidationQueue(SharedEntries entries, EntryKinds kinds,
     /// all entries without a sliding expiry counted. If the filter changes, the queue is filled again.
     /// </summary>
     private IInvalidationScope? _chosenScope;
-    private long _chosenUpTo = long.MinValue;
+    private long _cutoff = long.MinValue;
 
     /// <summary>
-    /// The timestamp, plus <see cref="LateWrite"/>, of the newest invalidation record that this copy has evicted. An entry up
+    /// The timestamp, plus <see cref="LateWriteMargin"/>, of the newest invalidation record that this copy has evicted. An entry up
     /// to that time is no longer admitted if the record may have applied to it.
     /// </summary>
     private long _evictedUpTo = long.MinValue;
@@ -67,7 +67,7 @@ internal sealed class InvalidationQueue(SharedEntries entries, EntryKinds kinds,
         if (current != _chosenScope)
         {
             _chosenScope = current;
-            _chosenUpTo = long.MinValue;
+            _cutoff = long.MinValue;
             _chosen.Clear();
         }
 
@@ -124,7 +124,7 @@ internal sealed class InvalidationQueue(SharedEntries entries, EntryKinds kinds,
         {
             _evictedUpTo = Math.Max(_evictedUpTo, RankOf(entry));
         }
-        else if (entry.Stamp.Time <= Math.Max(_chosenUpTo, _evictedUpTo) && IsTarget(entry))
+        else if (entry.Stamp.Time <= Math.Max(_cutoff, _evictedUpTo) && IsTarget(entry))
         {
             Lifetime life = lapse.Life with { Renewed = Renewal.Max(entry.Renewed, Renewal.At(now + LapseLead)) };
             lapse = new ExpiringEntry(entry.Key, entry.Stamp, value: null, life) { Hides = entry.Deadline };
@@ -140,13 +140,13 @@ internal sealed class InvalidationQueue(SharedEntries entries, EntryKinds kinds,
 
     private bool Includes(MapEntry entry) => IsTarget(entry) || IsInvalidation(entry);
 
-    private long RankOf(MapEntry entry) => entry.Stamp.Time + (IsInvalidation(entry) ? LateWrite : 0);
+    private long RankOf(MapEntry entry) => entry.Stamp.Time + (IsInvalidation(entry) ? LateWriteMargin : 0);
 
     /// <summary>
     /// Returns whether an entry belongs in the eviction queue: it is an invalidation record or may be invalidated by one, and is not
     /// after the cutoff time. The timestamp is tested first because that is cheap, and no entry is sorted earlier than its timestamp.
     /// </summary>
-    private bool IsChosen(MapEntry entry) => entry.Stamp.Time <= _chosenUpTo && Includes(entry) && RankOf(entry) <= _chosenUpTo;
+    private bool IsChosen(MapEntry entry) => entry.Stamp.Time <= _cutoff && Includes(entry) && RankOf(entry) <= _cutoff;
 
     /// <summary>
     /// Fills the eviction queue: it picks a cutoff time from a sample, and then scans the map for all invalidation records up to that
@@ -154,7 +154,7 @@ internal sealed class InvalidationQueue(SharedEntries entries, EntryKinds kinds,
     /// </summary>
     private void Choose()
     {
-        _chosenUpTo = SampleRank();
+        _cutoff = SampleRank();
         List<MapEntry> found = [];
         for (int bucket = 0; bucket < SharedEntries.BucketCount; bucket++)
         {
@@ -162,7 +162,7 @@ internal sealed class InvalidationQueue(SharedEntries entries, EntryKinds kinds,
             if (hasValues || kinds.IsInBucket(EntryKind.Invalidation, bucket))
             {
                 found.Clear();
-                entries.CollectUpTo(bucket, hasValues ? _chosenUpTo : _chosenUpTo - LateWrite, found);
+                entries.CollectUpTo(bucket, hasValues ? _cutoff : _cutoff - LateWriteMargin, found);
                 _chosen.EnqueueRange(found.Where(IsChosen).Select(entry => (entry.Key, (RankOf(entry), entry.Change))));
             }
         }
@@ -183,6 +183,6 @@ internal sealed class InvalidationQueue(SharedEntries entries, EntryKinds kinds,
         }
 
         ranks.Sort();
-        return ranks[Math.Min((ranks.Count - 1) / 8, sampled * MostChosen / SharedEntries.BucketCount)];
+        return ranks[Math.Min((ranks.Count - 1) / 8, sampled * MaximumQueuedPerScan / SharedEntries.BucketCount)];
     }
 }

@@ -19,7 +19,7 @@ internal sealed class BucketDescriptions(SharedEntries entries, MapLink link)
     /// <summary>
     /// About this many entries are examined at most to build one batch. That holds the map's lock for only a few milliseconds.
     /// </summary>
-    private const int MostEntries = 32_000;
+    private const int ScanLimit = 32_000;
 
     private readonly Queue<(int Bucket, uint Slices)> _small = new();
     private readonly Queue<(int Bucket, uint Slices)> _large = new();
@@ -97,7 +97,7 @@ internal sealed class BucketDescriptions(SharedEntries entries, MapLink link)
     private void FillStamps(MapWriter batch, MapBatch type, Queue<(int Bucket, uint Slices)> queue)
     {
         batch.Write((byte)type);
-        for (int seen = 0; seen < MostEntries && queue.TryPeek(out (int Bucket, uint Slices) next); seen += entries.CountIn(next.Bucket))
+        for (int seen = 0; seen < ScanLimit && queue.TryPeek(out (int Bucket, uint Slices) next); seen += entries.CountIn(next.Bucket))
         {
             List<MapEntry> described = [.. BucketSlices.Select(entries.Bucket(next.Bucket), next.Slices).Where(link.Understands)];
             if (batch.Length > 1 && batch.Length + (described.Count * StampLength) > SendWindow.PieceLength)
@@ -126,7 +126,7 @@ internal sealed class BucketDescriptions(SharedEntries entries, MapLink link)
     {
         batch.Write((byte)MapBatch.SliceHashes);
         int seen = 0;
-        while (seen < MostEntries && _large.TryDequeue(out (int Bucket, uint Slices) next))
+        while (seen < ScanLimit && _large.TryDequeue(out (int Bucket, uint Slices) next))
         {
             seen += entries.CountIn(next.Bucket);
             batch.Write(next.Bucket);

@@ -13,25 +13,25 @@ internal sealed class ClockBeforeLink(MapState map)
     /// The offset, in ticks, of this member's timestamp clock from its monotonic clock (<see cref="MapClock.Age"/>) when the
     /// link began. It is <see langword="null"/> if this copy had never served by then, and so had stamped no writes.
     /// </summary>
-    private readonly long? _ownLead = map.HasServed ? map.Now - map.Clock.Age : null;
+    private readonly long? _ownOffset = map.HasServed ? map.Now - map.Clock.Age : null;
 
     /// <summary>
     /// The offset, in ticks, of the peer's timestamp clock, as it ran before the link, from this member's monotonic clock. It is
     /// <see langword="null"/> if the peer has not reported its clock.
     /// </summary>
-    private long? _theirLead;
+    private long? _peerOffset;
 
     /// <summary>
     /// The local monotonic time (<see cref="MapClock.Age"/>) at which the peer first answered a sync request;
     /// <see langword="null"/> until then. From that moment on, both sides take their timestamps from the same clock.
     /// </summary>
-    private long? _met;
+    private long? _firstResponseAt;
 
     /// <summary>
     /// What this member's timestamp clock would show now if it had not been moved forward since the link began, in ticks. It is reported
     /// to the peer. A copy that had not served by then reports its present clock.
     /// </summary>
-    public long Own => _ownLead is { } lead ? map.Clock.Age + lead : map.Now;
+    public long Own => _ownOffset is { } lead ? map.Clock.Age + lead : map.Now;
 
     /// <summary>
     /// Records when the peer's first sync response arrived, and the clock that it reported. Later responses change nothing.
@@ -39,10 +39,10 @@ internal sealed class ClockBeforeLink(MapState map)
     /// <param name="theirs">The peer's <see cref="Own"/>; <see langword="null"/> if it runs version 0.12 or earlier.</param>
     public void Answered(long? theirs)
     {
-        if (_met is null)
+        if (_firstResponseAt is null)
         {
-            _met = map.Clock.Age;
-            _theirLead = theirs - _met;
+            _firstResponseAt = map.Clock.Age;
+            _peerOffset = theirs - _firstResponseAt;
         }
     }
 
@@ -51,5 +51,5 @@ internal sealed class ClockBeforeLink(MapState map)
     /// <see cref="MapClock.Age"/>). Returns <see langword="null"/> if neither clock is known, or if the two already shared one
     /// clock at that moment.
     /// </summary>
-    public long? EarliestAt(long age) => age > _met ? null : age + new[] { _ownLead, _theirLead }.Min();
+    public long? EarliestAt(long age) => age > _firstResponseAt ? null : age + new[] { _ownOffset, _peerOffset }.Min();
 }

@@ -8,12 +8,12 @@ namespace Gossip.Messaging.Maps;
 /// </summary>
 internal sealed class ComparisonRounds
 {
-    private const long NoMark = -1;
+    private const long NotSet = -1;
 
-    private int _left;
-    private long _mark = NoMark;
+    private int _roundsLeft;
+    private long _roundEndBytes = NotSet;
 
-    public bool AreRunning => _left > 0;
+    public bool AreRunning => _roundsLeft > 0;
 
     /// <summary>
     /// The sequence number of the latest local change of the map when the comparison began. Once the comparison is complete, the peer has
@@ -24,11 +24,11 @@ internal sealed class ComparisonRounds
     public void Start(long lastChange, bool hasSlices)
     {
         Compared = lastChange;
-        _left = hasSlices ? 3 : 2;
-        _mark = NoMark;
+        _roundsLeft = hasSlices ? 3 : 2;
+        _roundEndBytes = NotSet;
     }
 
-    public void Abandon() => _left = 0;
+    public void Abandon() => _roundsLeft = 0;
 
     /// <summary>
     /// Ends each round whose bytes the peer has acknowledged. Returns <see langword="true"/> if this call has ended the last round, which
@@ -39,21 +39,21 @@ internal sealed class ComparisonRounds
     /// <param name="handledBytes">How many of those bytes the peer has acknowledged.</param>
     public bool Advance(bool isIdle, long sentBytes, long handledBytes)
     {
-        while (_left > 0)
+        while (_roundsLeft > 0)
         {
-            if (_mark == NoMark && isIdle)
+            if (_roundEndBytes == NotSet && isIdle)
             {
-                _mark = sentBytes;
+                _roundEndBytes = sentBytes;
             }
 
-            if (_mark == NoMark || handledBytes < _mark)
+            if (_roundEndBytes == NotSet || handledBytes < _roundEndBytes)
             {
                 return false;
             }
 
-            _mark = NoMark;
-            _left--;
-            if (_left == 0)
+            _roundEndBytes = NotSet;
+            _roundsLeft--;
+            if (_roundsLeft == 0)
             {
                 return true;
             }

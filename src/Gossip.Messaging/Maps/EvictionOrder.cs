@@ -28,7 +28,7 @@ internal sealed class EvictionOrder(MapState map, EntryKinds kinds)
     /// The bytes that a group of entries, such as the unread ones with a sliding expiry, may take before it is evicted first. It is a
     /// tenth of the memory in use, and that is about the map's limit whenever the map evicts.
     /// </summary>
-    private long Share => map.Contents.Shared.Memory / 10;
+    private long GroupBudget => map.Contents.Shared.Memory / 10;
 
     private long AllFixed => kinds[EntryKind.Fixed] + kinds[EntryKind.ReadFixed] + kinds[EntryKind.Invalidation];
 
@@ -40,22 +40,22 @@ internal sealed class EvictionOrder(MapState map, EntryKinds kinds)
     {
         // A copy that has fallen behind may have an invalidation, and still lack what that applies to on the other members.
         bool hasFallenBehind = map.HasServed && !map.IsCurrent;
-        if (kinds[EntryKind.Invalidation] > Share / 2 && _invalidations.IsScoped && !hasFallenBehind)
+        if (kinds[EntryKind.Invalidation] > GroupBudget / 2 && _invalidations.IsScoped && !hasFallenBehind)
         {
             return _invalidations.Peek();
         }
 
-        if (kinds[EntryKind.Fixed] > Share)
+        if (kinds[EntryKind.Fixed] > GroupBudget)
         {
             return NextFixed();
         }
 
-        if (kinds[EntryKind.Sliding] > Share && !NeedsMoreThanShare(EntryKind.Sliding))
+        if (kinds[EntryKind.Sliding] > GroupBudget && !MayExceedBudget(EntryKind.Sliding))
         {
             return Oldest(EntryKind.Sliding);
         }
 
-        return AllFixed > Share ? NextFixed() : Oldest(EntryKind.ReadSliding) ?? Oldest(EntryKind.Sliding) ?? NextFixed();
+        return AllFixed > GroupBudget ? NextFixed() : Oldest(EntryKind.ReadSliding) ?? Oldest(EntryKind.Sliding) ?? NextFixed();
     }
 
     /// <summary>
@@ -65,8 +65,8 @@ internal sealed class EvictionOrder(MapState map, EntryKinds kinds)
     /// </summary>
     private MapEntry? NextFixed()
     {
-        bool mayGrow = kinds[EntryKind.ReadFixed] > Share && NeedsMoreThanShare(EntryKind.Fixed);
-        if (kinds[EntryKind.Fixed] > Share / 2 && !mayGrow)
+        bool mayGrow = kinds[EntryKind.ReadFixed] > GroupBudget && MayExceedBudget(EntryKind.Fixed);
+        if (kinds[EntryKind.Fixed] > GroupBudget / 2 && !mayGrow)
         {
             return Oldest(EntryKind.Fixed);
         }
@@ -81,10 +81,10 @@ internal sealed class EvictionOrder(MapState map, EntryKinds kinds)
     /// written value that would otherwise push itself out. A marked entry counts as large, because it belongs to a value that is stored
     /// in parts. The exception ends at three fifths of the memory.
     /// </summary>
-    private bool NeedsMoreThanShare(EntryKind kind) =>
+    private bool MayExceedBudget(EntryKind kind) =>
         kinds[kind] < map.Contents.Shared.Memory * 3 / 5
         && Oldest(kind) is { } oldest
-        && (oldest is ExpiringEntry { IsMarked: true } || oldest.Memory > Share / 2)
+        && (oldest is ExpiringEntry { IsMarked: true } || oldest.Memory > GroupBudget / 2)
         && map.Now - oldest.Stamp.Time < TimeForLargeValue;
 
     private MapEntry? Oldest(EntryKind kind) => _queues[(int)kind].Peek();

@@ -16,7 +16,7 @@ internal sealed class FileWatch(MapLog log)
     private ImmutableArray<FileWork> _all = [];
 
     /// <summary>The names of the maps whose disk operation hangs now and has been logged, so that each hang is logged only once.</summary>
-    private string[] _logged = [];
+    private string[] _mapsWithLoggedHang = [];
 
     /// <summary>
     /// The health conditions for the maps whose disk I/O hangs or has failed, at most one for each map. They report "degraded" and not
@@ -42,12 +42,12 @@ internal sealed class FileWatch(MapLog log)
         }
 
         FileWork[] hanging = [.. _all.Where(Hangs)];
-        foreach (FileWork work in hanging.ExceptBy(_logged, work => work.Map))
+        foreach (FileWork work in hanging.ExceptBy(_mapsWithLoggedHang, work => work.Map))
         {
             LogHang(work.Map, work.Path);
         }
 
-        _logged = Array.ConvertAll(hanging, work => work.Map);
+        _mapsWithLoggedHang = Array.ConvertAll(hanging, work => work.Map);
     }
 
     /// <summary>

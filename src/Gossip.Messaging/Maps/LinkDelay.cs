@@ -10,7 +10,7 @@ namespace Gossip.Messaging.Maps;
 internal sealed class LinkDelay
 {
     /// <summary>The assumed bound on clock drift: the clocks of two machines diverge by less than one tick in this many (0.05 %).</summary>
-    private const long Drift = 2000;
+    private const long TicksPerTickOfDrift = 2000;
 
     private (long Offset, long At)? _fastest;
 
@@ -22,7 +22,7 @@ internal sealed class LinkDelay
     /// <param name="now">This member's <see cref="MapClock.Age"/>.</param>
     public long ToOwnAge(long sent, long now)
     {
-        if (_fastest is { } known && known.Offset + ((now - known.At) / Drift) is var offset && offset < now - sent)
+        if (_fastest is { } known && known.Offset + ((now - known.At) / TicksPerTickOfDrift) is var offset && offset < now - sent)
         {
             return sent + offset;
         }

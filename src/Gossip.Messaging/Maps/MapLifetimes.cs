@@ -20,13 +20,13 @@ internal sealed class MapLifetimes(MapState map, MapLinks links, MapEntries entr
     /// The divisor that scales a sweep to a very large map: one sweep may remove one in this many of the entries that have an expiry. So
     /// with millions of entries, watchers do not wait for minutes to learn of an expiry.
     /// </summary>
-    private const int EndedShare = 160;
+    private const int SweepDivisor = 160;
 
     /// <summary>
     /// The shortest time, in ticks, between two reports to the peers that a cache entry was read, if the reads do not extend its expiry.
     /// Such reads only affect the order of eviction.
     /// </summary>
-    private const long ReadInterval = 10 * TimeSpan.TicksPerSecond;
+    private const long ReadReportInterval = 10 * TimeSpan.TicksPerSecond;
 
     private readonly SharedEntries _shared = map.Contents.Shared;
     private readonly ConcurrentQueue<ExpiringEntry> _touched = new();
@@ -46,7 +46,7 @@ internal sealed class MapLifetimes(MapState map, MapLinks links, MapEntries entr
     public bool Touch(ExpiringEntry entry, long now, bool isRead)
     {
         bool hasMoved = entry.IsSliding && entry.Extend(now + entry.Sliding);
-        bool tellsRead = isRead && map.Options.IsCache && (!entry.WasRead || map.TimeAt(now) - entry.LastUse > ReadInterval);
+        bool tellsRead = isRead && map.Options.IsCache && (!entry.WasRead || map.TimeAt(now) - entry.LastUse > ReadReportInterval);
         if (tellsRead)
         {
             entry.WasReadHere = true;
@@ -84,7 +84,7 @@ internal sealed class MapLifetimes(MapState map, MapLinks links, MapEntries entr
     {
         long now = map.Clock.Age;
         ExpiryQueue expiries = _shared.Expiries;
-        int limit = Math.Max(MostEnded, expiries.Count / EndedShare);
+        int limit = Math.Max(MostEnded, expiries.Count / SweepDivisor);
         for (int steps = 0; steps < limit && expiries.FindDue(now, includesSliding: hasAllRenewals) is { } entry; steps++)
         {
             if (entry.Deadline > now)

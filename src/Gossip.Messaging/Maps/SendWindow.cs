@@ -24,9 +24,9 @@ internal sealed class SendWindow(Connection connection, MapState map)
     /// The batches that were sent but not yet acknowledged, the oldest first. Each has the total of bytes sent up to its end, and the
     /// sequence number of the latest local change that the peer will have with it.
     /// </summary>
-    private readonly Queue<(long End, long Offer)> _unconfirmed = new();
-    private ReadOnlyMemory<byte> _rest;
-    private long _batchOffers;
+    private readonly Queue<(long End, long Offer)> _unacknowledged = new();
+    private ReadOnlyMemory<byte> _unsent;
+    private long _batchSequence;
 
     public long SentBytes { get; private set; }
 
@@ -44,7 +44,7 @@ internal sealed class SendWindow(Connection connection, MapState map)
     public long HandledOffers { get; private set; }
 
     /// <summary>Whether the current batch has bytes that are not sent yet. The next batch can begin only when it has none.</summary>
-    public bool HasPieces => !_rest.IsEmpty;
+    public bool HasPieces => !_unsent.IsEmpty;
 
     public bool HasRoom => SentBytes - HandledBytes < Size;
 
@@ -56,8 +56,8 @@ internal sealed class SendWindow(Connection connection, MapState map)
     /// <param name="offers">The sequence number up to which this batch and the earlier ones contain all local changes.</param>
     public void Begin(ReadOnlyMemory<byte> batch, long offers)
     {
-        _rest = batch;
-        _batchOffers = offers;
+        _unsent = batch;
+        _batchSequence = offers;
     }
 
     /// <summary>
@@ -67,11 +67,11 @@ internal sealed class SendWindow(Connection connection, MapState map)
     /// <param name="flushes">Whether the caller flushes the connection.</param>
     public void SendPiece(bool flushes)
     {
-        int length = Math.Min(_rest.Length, PieceLength);
+        int length = Math.Min(_unsent.Length, PieceLength);
         MapWriter piece = MapWriter.Start(MapMessage.Piece, map.Name, length + (3 * map.Name.Length) + 6);
-        piece.Write((byte)(length < _rest.Length ? 1 : 0));
-        piece.Write(_rest.Span[..length]);
-        _rest = _rest[length..];
+        piece.Write((byte)(length < _unsent.Length ? 1 : 0));
+        piece.Write(_unsent.Span[..length]);
+        _unsent = _unsent[length..];
         SentBytes += length;
         if (flushes)
         {
@@ -82,10 +82,10 @@ internal sealed class SendWindow(Connection connection, MapState map)
             map.Send(connection, piece.Written);
         }
 
-        if (_rest.IsEmpty)
+        if (_unsent.IsEmpty)
         {
-            SentOffers = Math.Max(SentOffers, _batchOffers);
-            _unconfirmed.Enqueue((SentBytes, SentOffers));
+            SentOffers = Math.Max(SentOffers, _batchSequence);
+            _unacknowledged.Enqueue((SentBytes, SentOffers));
         }
     }
 
@@ -101,9 +101,9 @@ internal sealed class SendWindow(Connection connection, MapState map)
         }
 
         HandledBytes += length;
-        while (_unconfirmed.TryPeek(out (long End, long Offer) batch) && batch.End <= HandledBytes)
+        while (_unacknowledged.TryPeek(out (long End, long Offer) batch) && batch.End <= HandledBytes)
         {
-            HandledOffers = _unconfirmed.Dequeue().Offer;
+            HandledOffers = _unacknowledged.Dequeue().Offer;
         }
     }
 }

@@ -12,7 +12,7 @@ internal sealed class WaitingKeys(MapState map)
     /// By how many keys the queue may exceed what the map's entries and tombstones can account for, before it overflows and is dropped.
     /// That can only happen if the peer takes nothing for a long time.
     /// </summary>
-    private const int MaximumForgottenKeys = 200_000;
+    private const int MaximumExcessKeys = 200_000;
 
     /// <summary>
     /// The largest capacity, in keys, that the queue keeps when it runs empty. If it has grown beyond this, its memory is released.
@@ -26,13 +26,13 @@ internal sealed class WaitingKeys(MapState map)
     /// <summary>
     /// The tombstones, by key, that the map has dropped while their keys were still queued. They are kept here until they have been sent.
     /// </summary>
-    private readonly Dictionary<string, MapEntry> _forgotten = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, MapEntry> _droppedTombstones = new(StringComparer.Ordinal);
 
     /// <summary>
     /// The indexes of the hash buckets that are empty at the peer, and so must be sent whole. The keys of such a bucket are queued only
     /// when no other keys wait.
     /// </summary>
-    private readonly Queue<int> _missing = new();
+    private readonly Queue<int> _missingBuckets = new();
 
     /// <summary>
     /// Whether the queue has overflowed because the peer did not keep up. Its keys were dropped, and no more are queued. The link then
@@ -41,7 +41,7 @@ internal sealed class WaitingKeys(MapState map)
     public bool IsOverrun { get; private set; }
 
     /// <summary>The number of single keys that wait to be sent, plus the number of hash buckets that wait to be sent whole.</summary>
-    public int Count => _keys.Count + _missing.Count;
+    public int Count => _keys.Count + _missingBuckets.Count;
 
     /// <summary>
     /// Whether each key that was queued has been written into a batch for the peer, and none was lost in an overflow. Whole buckets may
@@ -78,12 +78,12 @@ internal sealed class WaitingKeys(MapState map)
         }
 
         _keys.Enqueue((key, kind, _contents.Offers));
-        if (_keys.Count > (2 * _contents.Count) + _contents.Shared.RemovalCount + MaximumForgottenKeys)
+        if (_keys.Count > (2 * _contents.Count) + _contents.Shared.RemovalCount + MaximumExcessKeys)
         {
             IsOverrun = true;
             _keys.Clear();
             _isWaiting.Clear();
-            _forgotten.Clear();
+            _droppedTombstones.Clear();
         }
     }
 
@@ -94,7 +94,7 @@ internal sealed class WaitingKeys(MapState map)
     {
         if (_isWaiting.Contains((removal.Key, MapOffer.Shared)))
         {
-            _forgotten[removal.Key] = removal;
+            _droppedTombstones[removal.Key] = removal;
         }
     }
 
@@ -103,13 +103,13 @@ internal sealed class WaitingKeys(MapState map)
     /// </summary>
     public void AddBucket(int bucket)
     {
-        if (_contents.Shared.Hashes[bucket] != 0 && !_missing.Contains(bucket))
+        if (_contents.Shared.Hashes[bucket] != 0 && !_missingBuckets.Contains(bucket))
         {
-            _missing.Enqueue(bucket);
+            _missingBuckets.Enqueue(bucket);
         }
     }
 
-    public void ForgetBuckets() => _missing.Clear();
+    public void ForgetBuckets() => _missingBuckets.Clear();
 
     /// <summary>
     /// Moves as many queued entries into the batch as fit. For a peer of an older release, it leaves out or replaces those that the peer
@@ -122,7 +122,7 @@ internal sealed class WaitingKeys(MapState map)
         {
             _keys.TrimExcess();
             _isWaiting.TrimExcess();
-            _forgotten.TrimExcess();
+            _droppedTombstones.TrimExcess();
         }
     }
 
@@ -133,7 +133,7 @@ internal sealed class WaitingKeys(MapState map)
         {
             MapEntry? entry = kind == MapOffer.Owned
                 ? _contents.FindOwned(map.Self, key) ?? new MapEntry(key, new Stamp(0, map.Self), value: null)
-                : _contents.Shared.Find(key, MapEntry.HashKey(key)) ?? _forgotten.GetValueOrDefault(key);
+                : _contents.Shared.Find(key, MapEntry.HashKey(key)) ?? _droppedTombstones.GetValueOrDefault(key);
             if (link.Mistakes(entry))
             {
                 // A removal with the stamp just before it replaces the same versions, and loses against it if the member passes it on.
@@ -147,9 +147,9 @@ internal sealed class WaitingKeys(MapState map)
 
             _keys.Dequeue();
             _isWaiting.Remove((key, kind));
-            if (kind == MapOffer.Shared && _forgotten.Count > 0)
+            if (kind == MapOffer.Shared && _droppedTombstones.Count > 0)
             {
-                _forgotten.Remove(key);
+                _droppedTombstones.Remove(key);
             }
 
             if (entry is not null && link.Understands(entry) && (kind != MapOffer.Renewal || entry is ExpiringEntry { IsRemoval: false }))
@@ -167,7 +167,7 @@ internal sealed class WaitingKeys(MapState map)
 
     private bool TryPeek(out string key, out MapOffer kind)
     {
-        while (_keys.Count == 0 && _missing.TryDequeue(out int bucket))
+        while (_keys.Count == 0 && _missingBuckets.TryDequeue(out int bucket))
         {
             foreach (MapEntry entry in _contents.Shared.Bucket(bucket))
             {
