@@ -84,7 +84,7 @@ public class PushPullBenchmarks
         var errands = new Errands(node.Diagnostics.PartFailed);
         var network = new NetworkParts(node, transport: null!, mailboxes, errands);
         var neighbours = new Neighbours(node, network.Links.IsForeign, new Random(1));
-        var pusher = new NewsPusher(node, network.Sender, neighbours, network.Differences.UnderWay, errands);
+        var pusher = new NewsPusher(node, network.Sender, neighbours, network.Differences.InFlight, errands);
         var effects = new MembershipEffects(
             node,
             new Announcements(node, network.Load, network.Storm, network.Queues.News, network.Sender, pusher),

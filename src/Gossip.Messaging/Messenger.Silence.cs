@@ -26,5 +26,5 @@ public sealed partial class Messenger
     internal bool IsGivenUp(string memberName) => _parts.Peers.FindLatest(memberName) is { Contact.IsGivenUp: true };
 
     /// <summary>Returns whether there is a registry, and its last listing had a member as running.</summary>
-    internal bool IsRegistered(string memberName) => _parts.Context.Options.Registry?.Names.Contains(memberName) == true;
+    internal bool IsRegistered(string memberName) => _parts.Context.Options.Registry?.OtherLiveInstances.Contains(memberName) == true;
 }

@@ -235,7 +235,7 @@ public sealed partial class Messenger : IAsyncDisposable, ISupervised
     /// <inheritdoc cref="Maps.MapExchange.WaitForRoomAsync"/>
     internal Task WaitForRoomAsync(CancellationToken cancellationToken) => _parts.Maps.WaitForRoomAsync(cancellationToken);
 
-    /// <inheritdoc cref="Maps.FileWatch.WatchOpening"/>
+    /// <inheritdoc cref="Maps.MapDiskWatchdog.WatchOpening"/>
     internal IDisposable? WatchOpening(string map, string? path) => _parts.Maps.WatchOpening(map, path);
 
     /// <inheritdoc cref="MessengerParts.Hurry"/>

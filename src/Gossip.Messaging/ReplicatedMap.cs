@@ -42,11 +42,11 @@ public sealed class ReplicatedMap<T> : IReadOnlyDictionary<string, T>
 {
     private readonly MapExchange _maps;
     private readonly MapReplica _replica;
-    private readonly MapCalls _calls;
+    private readonly WaitingMapCalls _calls;
     private readonly IMessageSerializer _serializer;
     private readonly MapDiagnostics _diagnostics;
 
-    internal ReplicatedMap(MapExchange maps, MapReplica replica, MapCalls calls, IMessageSerializer serializer, MapDiagnostics diagnostics)
+    internal ReplicatedMap(MapExchange maps, MapReplica replica, WaitingMapCalls calls, IMessageSerializer serializer, MapDiagnostics diagnostics)
     {
         _maps = maps;
         _replica = replica;

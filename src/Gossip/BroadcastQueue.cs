@@ -112,9 +112,9 @@ public sealed class BroadcastQueue
         }
 
         MakeRoomFor(added, message.Span);
-        if (_node.Options.MessageRelay is null && _node.Table.Snapshot.Count is > Feeds.MostReceivers + 1 and int members)
+        if (_node.Options.MessageRelay is null && _node.Table.Snapshot.Count is > BroadcastRouting.MostReceivers + 1 and int members)
         {
-            _node.Diagnostics.Broadcasts.NeedRelay(members, Feeds.MostReceivers);
+            _node.Diagnostics.Broadcasts.NeedRelay(members, BroadcastRouting.MostReceivers);
         }
 
         return ended;

@@ -76,7 +76,7 @@ public sealed class LayeringTests
 
         Assert.That(held, Has.Some.Property("Name").EqualTo(nameof(MemberRecord)), "the search follows the members of members");
         Assert.That(held.Where(type => type == typeof(Signal) || type.Namespace == typeof(Channel).Namespace), Is.Empty);
-        Assert.That(held.Intersect([typeof(JoinStorm), typeof(NodeLoad), typeof(WorkBudget), typeof(NewsUnderWay)]), Is.Empty);
+        Assert.That(held.Intersect([typeof(JoinStorm), typeof(NodeLoad), typeof(WorkBudget), typeof(UpdatesInFlight)]), Is.Empty);
 
         void Collect(Type type)
         {

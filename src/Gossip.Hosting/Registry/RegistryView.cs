@@ -52,21 +52,22 @@ internal sealed class RegistryView(ClusterAccessor accessor) : ISeedProvider, IM
     public bool IsListed => _renewed is { } renewed && renewed.Time.GetElapsedTime(renewed.At) < Sightings.Lifetime - (Sightings.Interval / 2);
 
     /// <summary>How often its entry has expired so far, and whether it is expired now.</summary>
-    public (int Count, bool IsExpired) Lapses => _renewed is not { } renewed ? (0, true)
+    public (int Count, bool IsExpired) OwnEntryExpiries => _renewed is not { } renewed ? (0, true)
         : renewed.Time.GetElapsedTime(renewed.At) < Sightings.Lifetime - ClockError ? (renewed.Lapses, false)
         : (renewed.Lapses + 1, true);
 
     /// <summary>The names of all other instances whose registry entries have not expired.</summary>
-    public IEnumerable<string> Names => Alive.Select(other => other.Row.Entry!.Name);
+    public IEnumerable<string> OtherLiveInstances => Alive.Select(other => other.Row.Entry!.Name);
 
     /// <summary>
     /// The names of the live instances that this one has to join before it is ready: those that were registered before it, and later
     /// ones that may have taken over their data. See <see cref="MustJoin"/>. Empty if the registry has no say in readiness.
     /// </summary>
-    public IEnumerable<string> Elders => Alive.Where(other => GuardsReadiness && MustJoin(other)).Select(other => other.Row.Entry!.Name);
+    public IEnumerable<string> InstancesToJoin =>
+        Alive.Where(other => GuardsReadiness && MustJoin(other)).Select(other => other.Row.Entry!.Name);
 
     /// <summary>The names of the other live instances that may hold the cluster's data, because they may have been ready.</summary>
-    public IEnumerable<string> Heirs => Alive.Where(MayHoldData).Select(other => other.Row.Entry!.Name);
+    public IEnumerable<string> PossibleDataHolders => Alive.Where(MayHoldData).Select(other => other.Row.Entry!.Name);
 
     /// <inheritdoc cref="RegistryEntry.Abstains"/>
     public bool Abstains => _abstains;
@@ -131,12 +132,12 @@ internal sealed class RegistryView(ClusterAccessor accessor) : ISeedProvider, IM
     }
 
     /// <summary>Sets <see cref="Abstains"/>.</summary>
-    public void Abstain(bool abstains) => _abstains = abstains;
+    public void SetAbstaining(bool abstains) => _abstains = abstains;
 
     /// <summary>Records that a round has written the entry and read the others.</summary>
     /// <param name="time">The clock.</param>
     /// <param name="began">When the round began.</param>
-    public void Renewed(TimeProvider time, long began) => _renewed = new Renewal(time, began, Lapses.Count, _renewed?.At, Alive);
+    public void Renewed(TimeProvider time, long began) => _renewed = new Renewal(time, began, OwnEntryExpiries.Count, _renewed?.At, Alive);
 
     /// <summary>Returns the live instances that are not members.</summary>
     public Sighting[] Unreached(Cluster cluster) =>

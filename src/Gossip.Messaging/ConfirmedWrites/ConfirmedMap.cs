@@ -98,9 +98,9 @@ internal sealed class ConfirmedMap : MapConsistency
         _quorum.Open();
     }
 
-    public override void TakePart() => Replicator.MayStart = true;
+    public override void OnLoaded() => Replicator.MayStart = true;
 
-    public override void Asked(Connection connection) => Replicator.Legacy.Meet(connection);
+    public override void OnComparisonRequested(Connection connection) => Replicator.Legacy.Meet(connection);
 
     public override void Lost(Connection connection) => Replicator.Legacy.Lost(connection);
 
@@ -160,7 +160,7 @@ internal sealed class ConfirmedMap : MapConsistency
     /// Brings the map up to date after any change: it synchronizes with the peers, applies the quorum's latest verdict, and completes the
     /// writes that are confirmed. The order matters, because each step needs the result of the one before.
     /// </summary>
-    public override void Follow()
+    public override void AfterChange()
     {
         State.AssertLocked();
         if (!_isOpen)

@@ -156,7 +156,7 @@ internal sealed class LegacyPeers(MapState map, MapLinks links)
             legacy.IsNeeded = true;
         }
 
-        bool isSilent = verdict.Awake - legacy.Heard >= (legacy.IsNeeded ? Contact.Patience : Contact.Lease);
+        bool isSilent = verdict.Awake - legacy.Heard >= (legacy.IsNeeded ? Contact.GiveUpTime : Contact.Lease);
         if (isSilent && legacy.IsAwaited)
         {
             legacy.Generation++;

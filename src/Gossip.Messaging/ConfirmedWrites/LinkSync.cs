@@ -58,7 +58,7 @@ internal sealed class LinkSync(MapState map, MapLink link)
     {
         map.AssertLocked();
         bool compares = _askedGeneration != generation;
-        IsRequestDue |= map.Contents.Shared.Endings - _askedAtEndings >= TombstonesPerRequest;
+        IsRequestDue |= map.Contents.Shared.TombstonesStored - _askedAtEndings >= TombstonesPerRequest;
         bool hasRequest = compares || IsRequestDue;
         bool mayAsk = !_awaitsResponse && !map.IsWithdrawn;
         if (!hasRequest || !mayAsk)
@@ -70,7 +70,7 @@ internal sealed class LinkSync(MapState map, MapLink link)
         _askedGeneration = generation;
         IsRequestDue = false;
         _askedAt = map.Now;
-        _askedAtEndings = map.Contents.Shared.Endings;
+        _askedAtEndings = map.Contents.Shared.TombstonesStored;
         MapWriter request = MapWriter.Start(MapMessage.Question, map.Name, compares ? 9000 : 64);
         request.Write(map.Clock.Age);
         request.Write(_askedAt);
@@ -106,7 +106,7 @@ internal sealed class LinkSync(MapState map, MapLink link)
 
         map.Follow(reader.ReadTime());
         bool isCurrent = !reader.IsAtEnd && reader.ReadByte() != 0;
-        link.ClockBefore.Answered(reader.IsAtEnd ? null : reader.ReadTime());
+        link.ClockBefore.OnSyncResponse(reader.IsAtEnd ? null : reader.ReadTime());
         _awaitsResponse = false;
         AnsweredGeneration = _askedGeneration;
         if (AnsweredGeneration is not null)

@@ -15,7 +15,7 @@ internal sealed class MapMemoryLimiter(MapState map, QuorumReplicator replicator
     /// The minimum allowance, in bytes, above the memory limit for a copy that is catching up. It is needed because several links can bring
     /// new entries before the evictions that make room for them.
     /// </summary>
-    private const long MinSlack = 4 * SendWindow.Size;
+    private const long MinSlack = 4 * MapSendWindow.Size;
 
     /// <summary>
     /// The most bytes by which the map shrinks in one heartbeat when its limit has dropped. Evicting half of a map in one step would delay

@@ -89,23 +89,23 @@ internal sealed class VersionVector
     /// Returns why this copy lacks an entry that another copy has: it has missed the write, it has received it and removed the entry since,
     /// or it cannot tell. That decides whether the entry is copied or discarded.
     /// </summary>
-    public Absence Explain(MapEntry entry)
+    public AbsenceReason Explain(MapEntry entry)
     {
         // A renewal so long after the horizon shows that a member still served the entry then.
         long written = entry.Stamp.Time;
-        bool livedAfterHorizon = written > _tombstoneHorizon || entry.LastUse > _tombstoneHorizon + Contact.Patience;
+        bool livedAfterHorizon = written > _tombstoneHorizon || entry.LastUse > _tombstoneHorizon + Contact.GiveUpTime;
         if (entry.IsRemoval || livedAfterHorizon)
         {
-            return Absence.Missed;
+            return AbsenceReason.Missed;
         }
 
         Writer? writer = _writers.GetValueOrDefault(entry.Stamp.Writer);
         if (written <= writer?.CompleteUpTo)
         {
-            return Absence.Ended;
+            return AbsenceReason.Ended;
         }
 
-        return written <= writer?.ConfirmedUpTo || written <= _droppedWritersUpTo ? Absence.InDoubt : Absence.Missed;
+        return written <= writer?.ConfirmedUpTo || written <= _droppedWritersUpTo ? AbsenceReason.InDoubt : AbsenceReason.Missed;
     }
 
     /// <summary>

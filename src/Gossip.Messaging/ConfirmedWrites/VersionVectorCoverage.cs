@@ -10,7 +10,7 @@ namespace Gossip.Messaging.ConfirmedWrites;
 /// </summary>
 internal sealed class VersionVectorCoverage(MapState map, VersionVector own) : MapCoverage
 {
-    public override Absence ExplainHere(MapEntry entry)
+    public override AbsenceReason ExplainHere(MapEntry entry)
     {
         map.AssertLocked();
         if (entry.Stamp.Writer == map.Self)
@@ -21,9 +21,10 @@ internal sealed class VersionVectorCoverage(MapState map, VersionVector own) : M
         return own.Explain(entry);
     }
 
-    public override Absence ExplainThere(MapLink link, MapEntry entry) => link.Vectors.PeerVector?.Explain(entry) ?? Absence.Missed;
+    public override AbsenceReason ExplainThere(MapLink link, MapEntry entry) =>
+        link.Vectors.PeerVector?.Explain(entry) ?? AbsenceReason.Missed;
 
-    public override bool IsKnownOf(MapLink link) => link.Vectors.PeerVector is not null;
+    public override bool HasVectorOf(MapLink link) => link.Vectors.PeerVector is not null;
 
     public override bool HasCompared(MapLink link) => link.Sync.HasCompared;
 
@@ -44,5 +45,5 @@ internal sealed class VersionVectorCoverage(MapState map, VersionVector own) : M
 
     public override void Loaded(Stamp stamp) => own.NoteWrite(stamp);
 
-    public override void Forget(long time) => own.NoteForgottenTombstone(time);
+    public override void OnTombstoneDropped(long time) => own.NoteForgottenTombstone(time);
 }

@@ -21,23 +21,23 @@ internal interface IRunningInstances
     /// <summary>
     /// How long an entry stays in the registry without a renewal before it is deleted. It counts as expired much earlier.
     /// </summary>
-    TimeSpan Expiry { get; }
+    TimeSpan EntryRetention { get; }
 
     /// <summary>
     /// How many times this instance's own registry entry has expired for lack of renewal, and whether it is expired now. The count
     /// includes a current expiry. While the entry is expired, new instances can start without knowing of this one.
     /// </summary>
-    (int Count, bool IsExpired) Lapses => default;
+    (int Count, bool IsExpired) OwnEntryExpiries => default;
 
     /// <summary>The names of all other instances whose registry entries have not expired.</summary>
-    IEnumerable<string> Names => [];
+    IEnumerable<string> OtherLiveInstances => [];
 
     /// <summary>
     /// The names of the live instances that a new instance has to join before it is ready, because they may have the data. These are
     /// the instances that were registered before it. Until it has once been ready alone, they also include later ones that may have
     /// taken over the data. Empty if the registry has no say in readiness.
     /// </summary>
-    IEnumerable<string> Elders => [];
+    IEnumerable<string> InstancesToJoin => [];
 
     /// <summary>
     /// The names of the other live instances that may hold the cluster's data, and so the last writes of a silent peer. These are the
@@ -45,7 +45,7 @@ internal interface IRunningInstances
     /// live ones count, because its successor's entry may not say so yet. No silent peer is dropped from a quorum while one of them
     /// has no link with this instance.
     /// </summary>
-    IEnumerable<string> Heirs => [];
+    IEnumerable<string> PossibleDataHolders => [];
 
     /// <summary>
     /// Returns whether the named instance, or a successor with its data, may still be running. It is <see langword="false"/> only if
@@ -60,24 +60,24 @@ internal interface IRunningInstances
     /// </summary>
     /// <param name="name">The name of the instance.</param>
     /// <param name="ago">How long ago the moment was.</param>
-    EntryNews NewsOf(string name, TimeSpan ago) => MayBeRunning(name) ? EntryNews.None : EntryNews.Expired;
+    EntryActivity GetEntryActivity(string name, TimeSpan ago) => MayBeRunning(name) ? EntryActivity.Inconclusive : EntryActivity.Expired;
 
     /// <summary>
     /// Sets whether this instance's registry entry says, from its next renewal on, that the instance neither votes nor serves. The
     /// others then need not count it in their quorums again, although its renewals show that it runs.
     /// </summary>
-    void Abstain(bool abstains)
+    void SetAbstaining(bool abstains)
     {
     }
 }
 
 /// <summary>What another instance has done with its registry entry since a given moment: renewed it, or let it expire.</summary>
-internal enum EntryNews
+internal enum EntryActivity
 {
     /// <summary>
     /// Nothing follows from the entry: it is too early to say, or the entry says that its instance neither votes nor serves.
     /// </summary>
-    None,
+    Inconclusive,
 
     /// <summary>The instance has renewed its entry since the moment, so it was still running.</summary>
     Renewed,

@@ -4,7 +4,7 @@ namespace Gossip.Messaging.Entries;
 /// Finds the least recently used entries of one <see cref="EntryKind"/>, as candidates for eviction. A large map is only
 /// sampled (approximate LRU), so the order costs no memory for each entry.
 /// </summary>
-internal sealed class EvictionQueue(SharedEntries entries, EntryKinds kinds, EntryKind kind)
+internal sealed class EvictionQueue(SharedEntries entries, EntryKindTotals kinds, EntryKind kind)
 {
     /// <summary>
     /// How many entries are sampled at least, if there are that many, to find candidates for eviction. The least recently used eighth of

@@ -39,7 +39,7 @@ internal sealed class ExpiringEntry(string key, Stamp stamp, byte[]? value, Life
     /// The latest deadline among the older versions of this key that this version has replaced here. Until then, a disconnected member
     /// may still hold one of them, so this decides how long the tombstone of an expired or evicted entry is kept.
     /// </summary>
-    public long Hides { get; set; }
+    public long ReplacedDeadline { get; set; }
 
     /// <summary>
     /// Whether the writer has flagged the value as special, such as a reference to other entries, with

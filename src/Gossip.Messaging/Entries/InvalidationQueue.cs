@@ -5,7 +5,7 @@ namespace Gossip.Messaging.Entries;
 /// earlier entries that it may apply to. A target that outlived its record would count as valid again. Guarded by
 /// <see cref="Maps.MapReplica"/>.
 /// </summary>
-internal sealed class InvalidationQueue(SharedEntries entries, EntryKinds kinds, IInvalidationScope? scope)
+internal sealed class InvalidationQueue(SharedEntries entries, EntryKindTotals kinds, IInvalidationScope? scope)
 {
     /// <summary>
     /// How many entries are sampled at least, if there are that many, to choose a cutoff time for eviction. At most the oldest eighth of
@@ -127,7 +127,7 @@ internal sealed class InvalidationQueue(SharedEntries entries, EntryKinds kinds,
         else if (entry.Stamp.Time <= Math.Max(_cutoff, _evictedUpTo) && IsTarget(entry))
         {
             Lifetime life = lapse.Life with { Renewed = Renewal.Max(entry.Renewed, Renewal.At(now + LapseLead)) };
-            lapse = new ExpiringEntry(entry.Key, entry.Stamp, value: null, life) { Hides = entry.Deadline };
+            lapse = new ExpiringEntry(entry.Key, entry.Stamp, value: null, life) { ReplacedDeadline = entry.Deadline };
         }
 
         return lapse;

@@ -38,7 +38,7 @@ internal sealed class SharedEntries(ulong seed)
     /// <summary>
     /// The memory that each eviction group of entries takes; <see langword="null"/> if the map has no memory limit, and so never evicts.
     /// </summary>
-    public EntryKinds? Kinds { get; init; }
+    public EntryKindTotals? Kinds { get; init; }
 
     /// <summary>
     /// The XOR of the hashes of all entries, and of the tombstones of explicit removals. Two members with the same value take their
@@ -72,13 +72,13 @@ internal sealed class SharedEntries(ulong seed)
     public long LastChange { get; private set; }
 
     /// <summary>How many tombstones this copy has stored so far, for removed, expired and evicted entries. It never decreases.</summary>
-    public long Endings { get; private set; }
+    public long TombstonesStored { get; private set; }
 
     /// <summary>
     /// The changes that have not been written to this instance's snapshot journal yet. It is <see langword="null"/> while no journal is
     /// open, and changes are then not collected.
     /// </summary>
-    public MapChanges? Unsaved { get; set; }
+    public JournalChanges? Unsaved { get; set; }
 
     public IEnumerable<MapEntry> All => Enumerable.Range(0, BucketCount).SelectMany(Bucket);
 
@@ -110,7 +110,7 @@ internal sealed class SharedEntries(ulong seed)
         int bucket = BucketOf(entry.KeyHash);
         entry.Change = ++LastChange;
         MapEntry? replaced = (_buckets[bucket] ??= new EntryTable(seed)).Put(entry);
-        Endings += entry.IsRemoval ? 1 : 0;
+        TombstonesStored += entry.IsRemoval ? 1 : 0;
         Account(replaced, -1);
         Account(entry, +1);
         Expiries.Replace(replaced, entry);

@@ -10,24 +10,24 @@ internal sealed class HostedRegistry(RegistryView view) : IRunningInstances
 
     public bool IsListed => view.IsListed;
 
-    public TimeSpan Expiry => Sightings.Expiry;
+    public TimeSpan EntryRetention => Sightings.Expiry;
 
-    public (int Count, bool IsExpired) Lapses => view.Lapses;
+    public (int Count, bool IsExpired) OwnEntryExpiries => view.OwnEntryExpiries;
 
-    public IEnumerable<string> Names => view.Names;
+    public IEnumerable<string> OtherLiveInstances => view.OtherLiveInstances;
 
-    public IEnumerable<string> Elders => view.Elders;
+    public IEnumerable<string> InstancesToJoin => view.InstancesToJoin;
 
-    public IEnumerable<string> Heirs => view.Heirs;
+    public IEnumerable<string> PossibleDataHolders => view.PossibleDataHolders;
 
     public bool MayBeRunning(string name) => view.MayBeRunning(name);
 
-    public EntryNews NewsOf(string name, TimeSpan ago) => view.HasRenewed(name, ago) switch
+    public EntryActivity GetEntryActivity(string name, TimeSpan ago) => view.HasRenewed(name, ago) switch
     {
-        true => EntryNews.Renewed,
-        false => EntryNews.Expired,
-        null => EntryNews.None,
+        true => EntryActivity.Renewed,
+        false => EntryActivity.Expired,
+        null => EntryActivity.Inconclusive,
     };
 
-    public void Abstain(bool abstains) => view.Abstain(abstains);
+    public void SetAbstaining(bool abstains) => view.SetAbstaining(abstains);
 }

@@ -27,30 +27,30 @@ internal sealed class Contact
     /// a stall. The value is a second, and the heartbeat before it. For a peer without <see cref="Abilities.Stalls"/>, every stall is
     /// a pause.
     /// </summary>
-    public const long Stall = 1250 * TimeSpan.TicksPerMillisecond;
+    public const long MinPause = 1250 * TimeSpan.TicksPerMillisecond;
 
     /// <summary>
     /// How long one round of probes takes, in which a silent peer is pinged on new connections to see whether it is paused. It is
     /// long enough that a process which misses a whole round notices afterwards that it has stalled.
     /// </summary>
-    public const long Round = 3 * Lease / 4;
+    public const long ProbeRound = 3 * Lease / 4;
 
     /// <summary>
     /// After a peer has been silent for this long, it is given up: the quorums stop counting it and waiting for it. That does not
     /// happen while the registry of running instances says that it may be running.
     /// </summary>
-    public const long Patience = 15 * TimeSpan.TicksPerSecond;
+    public const long GiveUpTime = 15 * TimeSpan.TicksPerSecond;
 
     /// <summary>
     /// After this long without contact, this process must expect that the peer is about to drop it from the quorum, if the registry
     /// no longer lists this process. It is two leases shorter than the peer's timeout, so that leases can expire first.
     /// </summary>
-    public const long Overdue = Patience - (2 * Lease);
+    public const long Overdue = GiveUpTime - (2 * Lease);
 
     /// <summary>
     /// If this process is paused for longer than this, its entry in the registry of running instances may have expired meanwhile.
     /// </summary>
-    public const long LongPause = Patience / 2;
+    public const long LongPause = GiveUpTime / 2;
 
     /// <summary>
     /// For how long after the last contact a peer cannot have continued with instances that this process does not know. The
@@ -138,18 +138,18 @@ internal sealed class Contact
     /// </summary>
     public bool NeedsNotice => _needsNotice;
 
-    public Steadiness Steadiness { get; } = new();
+    public LeaseSteadiness Steadiness { get; } = new();
 
-    public Distance Distance { get; } = new();
+    public DistanceCheck Distance { get; } = new();
 
     /// <summary>
     /// When the peer last answered a UDP ping (<see cref="RunningClock.Awake"/>). That only postpones dropping it from the quorums.
     /// It does not reset the time for which the peer counts as silent, which both sides have to measure alike.
     /// </summary>
-    public long Pinged { get; set; }
+    public long PingAnsweredAt { get; set; }
 
     /// <summary>When this process last sent the peer a lease request.</summary>
-    public long Asked { get; set; }
+    public long RequestedAt { get; set; }
 
     /// <summary>When the lease expires that the peer has granted to this process.</summary>
     public long HeldUntil { get; private set; }
@@ -180,12 +180,12 @@ internal sealed class Contact
     public long LastArrival { get; set; }
 
     /// <summary>How many ticks the peer's clock is ahead of this process's, estimated from the time in its latest lease request.</summary>
-    public long Lead { get; private set; }
+    public long ClockOffset { get; private set; }
 
     /// <summary>
     /// How many links this peer has had. A probe remembers the number, and its result is discarded if a newer link has begun since.
     /// </summary>
-    public int Links { get; private set; }
+    public int LinkCount { get; private set; }
 
     /// <inheritdoc cref="Evidence.Outgoing"/>
     public Route? Outgoing { get; set; }
@@ -220,7 +220,7 @@ internal sealed class Contact
     /// When the peer was declared ended or paused, as long as the registry of running instances has neither confirmed nor disproved
     /// that; otherwise <see langword="null"/>. Without a registry, the next heartbeat clears it.
     /// </summary>
-    public long? Presumed { get; set; }
+    public long? PresumedAt { get; set; }
 
     /// <summary>
     /// Whether a verdict that the peer had ended or paused has been withdrawn since its latest link began. Further signs of its end
@@ -232,7 +232,7 @@ internal sealed class Contact
     /// If the peer's process is known to be paused, the time at which the last round of unanswered probes began; otherwise
     /// <see langword="null"/>.
     /// </summary>
-    public long? Paused { get; set; }
+    public long? PausedAt { get; set; }
 
     /// <summary>
     /// Whether the peer has been silent for so long that the quorums no longer count it or wait for it, without proof that it has
@@ -244,7 +244,7 @@ internal sealed class Contact
     /// While the peer is being probed for a pause, the time at which it had last been heard when the probe began
     /// (<see cref="Heard"/>); otherwise <see langword="null"/>. It prevents a second probe for the same silence.
     /// </summary>
-    public long? Probed { get; set; }
+    public long? ProbedSilence { get; set; }
 
     /// <summary>
     /// Whether the peer's version tells a short stall of a process from a pause, so that a short stall costs neither side its vote
@@ -262,20 +262,20 @@ internal sealed class Contact
     /// Records a new link with the peer: it notes the link's route and the peer's abilities, and forgets any verdict that the peer
     /// has ended.
     /// </summary>
-    public void Link(Connection connection, bool isBehindProxy)
+    public void NoteLinked(Connection connection, bool isBehindProxy)
     {
         IsProxyDeclared = isBehindProxy || connection.Abilities.HasFlag(Abilities.BehindProxy);
         ToleratesStalls = connection.Abilities.HasFlag(Abilities.Stalls);
-        Links++;
+        LinkCount++;
         _link = connection.Route;
         _isLinkOpaque = connection.IsOpaque;
         _linkEnd = LinkEnd.None;
         Outgoing = IsProxyDeclared ? Route.Proxied : connection.IsDialled || _link == Route.Untold ? _link : null;
         RouteDue = 0;
-        Asked = 0;
+        RequestedAt = 0;
         _lastRequestOfPeer = null;
         End = Finding.None;
-        Presumed = null;
+        PresumedAt = null;
         IsRefuted = false;
     }
 
@@ -283,12 +283,12 @@ internal sealed class Contact
     /// Records that this process grants the peer a lease, for a request that the peer sent at the given time of its own clock. A long
     /// gap since its previous request is noted as a stall of the peer.
     /// </summary>
-    public void Grant(RunningClock clock, long asked)
+    public void NoteGrantSent(RunningClock clock, long asked)
     {
         GrantedUntil = clock.Now + Lease;
         _lastGrantSent = clock.Awake;
         _needsNotice = true;
-        Lead = asked - clock.Now;
+        ClockOffset = asked - clock.Now;
 
         // A network delays lease requests, but only a stall leaves some out.
         if (asked - _lastRequestOfPeer > Lease / 2)
@@ -305,13 +305,13 @@ internal sealed class Contact
     /// </summary>
     /// <param name="clock">The clock.</param>
     /// <param name="isAsked">Whether this process requests leases from the peer.</param>
-    public void Follow(RunningClock clock, bool isAsked)
+    public void NoteHeartbeat(RunningClock clock, bool isAsked)
     {
         _needsNotice = MayFindVanished(clock);
         if (IsVoter)
         {
             bool owesLease = isAsked || IsGivenUp;
-            Steadiness.Follow(isInTouch: !owesLease || HeldUntil > clock.Now || IsResponsive(clock), clock.Awake);
+            Steadiness.NoteHeartbeat(isInTouch: !owesLease || HeldUntil > clock.Now || IsResponsive(clock), clock.Awake);
         }
     }
 
@@ -319,7 +319,7 @@ internal sealed class Contact
     /// Records that the peer has granted the lease which this process requested at the given time, and extends the lease accordingly.
     /// A grant for a request from before a pause of this process is ignored.
     /// </summary>
-    public void Hold(RunningClock clock, long asked)
+    public void NoteGrantReceived(RunningClock clock, long asked)
     {
         if (asked < _resumed || asked > clock.Now)
         {
@@ -331,7 +331,7 @@ internal sealed class Contact
         Steadiness.NoteAnswer(clock.Now - asked);
         if (ToleratesStalls && HeldUntil > clock.Now)
         {
-            _responsiveUntil = HeldUntil + Stall;
+            _responsiveUntil = HeldUntil + MinPause;
         }
 
         if (asked >= clock.Resumed)
@@ -352,7 +352,7 @@ internal sealed class Contact
             _linkInDoubtUntil = clock.Awake + Lease;
         }
 
-        if (!ToleratesStalls || clock.Now - since >= Stall)
+        if (!ToleratesStalls || clock.Now - since >= MinPause)
         {
             DropLease(since);
             _resumed = clock.Now;
@@ -378,23 +378,23 @@ internal sealed class Contact
     {
         if (HeldUntil <= clock.Now)
         {
-            return IsSilent && Probed is null;
+            return IsSilent && ProbedSilence is null;
         }
 
         long silence = clock.Awake - Heard;
-        if (Probed is null)
+        if (ProbedSilence is null)
         {
             return silence >= Beat && HeldUntil < clock.RunsUntil;
         }
 
-        return Probed != Heard && silence >= Lease / 2;
+        return ProbedSilence != Heard && silence >= Lease / 2;
     }
 
     /// <summary>
     /// Records that the peer's machine has accepted all probe connections from the given time until now, and its process has answered
     /// none.
     /// </summary>
-    public void Ignore(long since, long now) => _ignoredProbes = (since, now);
+    public void NoteIgnoredProbes(long since, long now) => _ignoredProbes = (since, now);
 
     /// <summary>
     /// Records that the link with the peer has ended, which side closed it, and whether this process still held the peer's lease.
@@ -402,7 +402,7 @@ internal sealed class Contact
     /// <returns>
     /// Whether this process has to stop voting, because its own side aborted the link and the peer may take that for a crash.
     /// </returns>
-    public bool Lose(LinkEnd end, RunningClock clock)
+    public bool NoteLinkLost(LinkEnd end, RunningClock clock)
     {
         _stopped = clock.Now;
         _linkEnd = IsProxyDeclared && end == LinkEnd.There ? LinkEnd.Unknown : end;
@@ -410,7 +410,7 @@ internal sealed class Contact
         _linkInDoubtUntil = 0;
 
         // After the last probe, it may have run again. But it has not had its vote back yet: see MayHaveLostLink.
-        bool wasStalled = ToleratesStalls && _linkEnd == LinkEnd.There && clock.Now < _ignoredProbes?.To + Round;
+        bool wasStalled = ToleratesStalls && _linkEnd == LinkEnd.There && clock.Now < _ignoredProbes?.To + ProbeRound;
         _ignoredBeforeEnd = wasStalled ? _ignoredProbes?.From : null;
         _hadLease = wasStalled || HeldUntil + Grace > clock.Now;
         _hasYielded = Evidence.MustYield && MayFindVanished(clock);
@@ -436,7 +436,7 @@ internal sealed class Contact
             _stopped = hasStoppedWithLink ? _stopped : FirstRefusal is { } refused && now - refused < Sight ? refused : now;
             _ignoredBeforeEnd = hasStoppedWithLink ? _ignoredBeforeEnd : null;
             End = finding;
-            Presumed = IsVoter ? now : null;
+            PresumedAt = IsVoter ? now : null;
         }
 
         return finding;
@@ -446,8 +446,8 @@ internal sealed class Contact
     public void Refute()
     {
         End = Finding.None;
-        Paused = null;
-        Presumed = null;
+        PausedAt = null;
+        PresumedAt = null;
         IsRefuted = true;
     }
 
@@ -494,9 +494,9 @@ internal sealed class Contact
             PeerEnd.Goodbye => Presence.EndedInSight,
             PeerEnd.Crashed when End == Finding.Vanished => Presence.Ended, // [VanishedIsOutOfSight]
             PeerEnd.Crashed when End == Finding.Ended => _stopped < HeldUntil + sight ? Presence.EndedInSight : Presence.Ended,
-            _ => Paused is null ? Presence.MayBeRunning : Presence.Paused,
+            _ => PausedAt is null ? Presence.MayBeRunning : Presence.Paused,
         };
-        return new Observation(HeldUntil, GrantedUntil, presence, Paused ?? _stopped, clock.Now - HeardAt, IsGivenUp)
+        return new Observation(HeldUntil, GrantedUntil, presence, PausedAt ?? _stopped, clock.Now - HeardAt, IsGivenUp)
         {
             StalledAt = presence == Presence.Paused ? _ignoredProbes?.From : _ignoredBeforeEnd,
             HasSaidGoodbye = end == PeerEnd.Goodbye,
@@ -512,7 +512,7 @@ internal sealed class Contact
     /// <summary>
     /// Returns whether this process and the peer each hold an unexpired lease from the other, and the peer is not known to be paused.
     /// </summary>
-    public bool IsInTouch(long now) => HeldUntil > now && GrantedUntil > now && Paused is null;
+    public bool IsInTouch(long now) => HeldUntil > now && GrantedUntil > now && PausedAt is null;
 
     private bool IsResponsive(RunningClock clock) =>
         clock.Now < _responsiveUntil && clock.Awake - Math.Min(_lastGrantSent, _lastGrantReceived) < Lease;
@@ -531,14 +531,14 @@ internal sealed class Contact
 
     private void NoteRunning(RunningClock clock)
     {
-        if (Paused is not null)
+        if (PausedAt is not null)
         {
             NoteStall(clock); // a long pause ends the link, so no gap between its lease requests shows it
         }
 
         Heard = clock.Awake;
         HeardAt = clock.Now;
-        Paused = null;
+        PausedAt = null;
         IsGivenUp = false;
         _ignoredProbes = null;
         _ignoredBeforeEnd = null;

@@ -39,7 +39,7 @@ internal sealed class FailureStreak
     }
 
     /// <summary>Returns whether the member has crashed or lost its link within the last minute, if only once.</summary>
-    public bool IsOpen(long now) => now < Volatile.Read(ref _end);
+    public bool HasRecentFailure(long now) => now < Volatile.Read(ref _end);
 
     /// <summary>Records a crash or a lost link of the member, which extends its streak of failures or begins a new one.</summary>
     public void Add(TimeProvider time)

@@ -106,7 +106,7 @@ internal enum Abilities : ulong
     /// <summary>It has <see cref="MessengerOptions.BehindProxy"/>.</summary>
     BehindProxy = 256,
 
-    /// <summary>It excuses a peer only after a <see cref="Contact.Stall"/>, and keeps its own vote in a shorter one.</summary>
+    /// <summary>It excuses a peer only after a <see cref="Contact.MinPause"/>, and keeps its own vote in a shorter one.</summary>
     Stalls = 512,
 
     /// <summary>It has <see cref="GossipOptions.SeedsListAll"/>, and sends and reads <see cref="ExchangeKind.SeedCheck"/>.</summary>

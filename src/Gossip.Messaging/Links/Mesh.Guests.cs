@@ -50,11 +50,11 @@ internal sealed partial class Mesh
         }
     }
 
-    private Neighbour? TryAddGuest(Member guest)
+    private MemberLinkState? TryAddGuest(Member guest)
     {
         if (IsOpen && guest.Name != context.Name && !_neighbours.ContainsKey(guest.Name) && _neighbours.Values.Count(other => other.HasLeft) < MostGuests)
         {
-            Add(guest, new Neighbour { Since = context.Time.GetTimestamp(), Left = context.Time.GetTimestamp() });
+            Add(guest, new MemberLinkState { Since = context.Time.GetTimestamp(), Left = context.Time.GetTimestamp() });
         }
 
         return _neighbours.GetValueOrDefault(guest.Name);
@@ -79,7 +79,7 @@ internal sealed partial class Mesh
         }
     }
 
-    private void Need(Member guest, Neighbour? neighbour)
+    private void Need(Member guest, MemberLinkState? neighbour)
     {
         if (neighbour is { IsNeeded: false, IsSettled: false } && IsStarting())
         {
@@ -114,7 +114,7 @@ internal sealed partial class Mesh
         }
     }
 
-    private async Task AwaitGuestAsync(Neighbour neighbour, Member guest, CancellationToken stopping)
+    private async Task AwaitGuestAsync(MemberLinkState neighbour, Member guest, CancellationToken stopping)
     {
         while (!neighbour.IsSettled && !neighbour.Gone.IsCancellationRequested
             && (neighbour.Link is not null || context.Time.GetElapsedTime(neighbour.Since) < TimeToLink))
@@ -153,7 +153,7 @@ internal sealed partial class Mesh
 
     private void DismissGuests()
     {
-        foreach ((string name, Neighbour guest) in _neighbours.Where(other => other.Value.HasLeft).ToArray())
+        foreach ((string name, MemberLinkState guest) in _neighbours.Where(other => other.Value.HasLeft).ToArray())
         {
             if (context.Time.GetElapsedTime(guest.Left!.Value) + PeerLink.BetweenBeats > LongestDrain
                 || (guest.Link is not { IsGreeted: true } && context.Time.GetElapsedTime(guest.Since) > Peers.Patience))
@@ -164,7 +164,7 @@ internal sealed partial class Mesh
     }
 
     /// <summary>Knocks after a moment, because a process that ends may still accept a connection.</summary>
-    private async Task<Knock?> KnockAsync(Neighbour neighbour, Member member, CancellationToken stopping)
+    private async Task<Knock?> KnockAsync(MemberLinkState neighbour, Member member, CancellationToken stopping)
     {
         try
         {

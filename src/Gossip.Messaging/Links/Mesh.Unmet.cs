@@ -18,12 +18,12 @@ internal sealed partial class Mesh
 
         foreach (Member member in FindOthers(neighbour => neighbour is { HasNoMessenger: false, Link: null }))
         {
-            Neighbour neighbour = _neighbours[member.Name];
+            MemberLinkState neighbour = _neighbours[member.Name];
             context.Errands.Start("checking a silent member", stopping => CheckSilentAsync(member, neighbour, stopping));
         }
     }
 
-    private async Task CheckSilentAsync(Member member, Neighbour neighbour, CancellationToken stopping)
+    private async Task CheckSilentAsync(Member member, MemberLinkState neighbour, CancellationToken stopping)
     {
         try
         {
@@ -36,7 +36,7 @@ internal sealed partial class Mesh
             }
             else
             {
-                neighbour.Miss(context.Time.GetTimestamp());
+                neighbour.NoteMissedProbe(context.Time.GetTimestamp());
             }
         }
         catch (ObjectDisposedException)
@@ -55,7 +55,8 @@ internal sealed partial class Mesh
         string[] failed = [.. _unmet.Where(member => IsGone(member.Key, member.Value)).Select(member => member.Key)];
         string[] silent =
         [
-            .. _neighbours.Where(other => other.Value is { HasLeft: false, Failed: { } since } && IsStarting() && IsGone(other.Key, since))
+            .. _neighbours
+                .Where(other => other.Value is { HasLeft: false, FailedSince: { } since } && IsStarting() && IsGone(other.Key, since))
                 .Select(other => other.Key),
         ];
         if (failed.Concat(silent).Intersect(FindUnmet()).ToList() is [_, ..] needed && IsStarting())
@@ -80,10 +81,10 @@ internal sealed partial class Mesh
     {
         bool hasRegistry = context.Options.Registry is not null;
         List<string> stopped = without.FindAll(name => hasRegistry && HasLeft(name) && peers.FindLatest(name) is null);
-        stopped.ForEach(name => context.QuorumLog.GivesUp(name, Contact.Patience / TimeSpan.TicksPerSecond));
+        stopped.ForEach(name => context.QuorumLog.GivesUp(name, Contact.GiveUpTime / TimeSpan.TicksPerSecond));
         context.TellGoneOn("what this instance shares", [.. without.Except(stopped)]);
     }
 
     private bool IsGone(string name, long failed) =>
-        context.Time.GetElapsedTime(failed).Ticks >= Contact.Patience && context.Options.Registry?.MayBeRunning(name) != true;
+        context.Time.GetElapsedTime(failed).Ticks >= Contact.GiveUpTime && context.Options.Registry?.MayBeRunning(name) != true;
 }

@@ -13,10 +13,10 @@ internal sealed partial class Mesh(MessengerContext context, Peers peers)
 
     /// <summary>The members that failed during the start, and when. They may only be cut off.</summary>
     private readonly Dictionary<string, long> _unmet = new(StringComparer.Ordinal);
-    private readonly Dictionary<string, Neighbour> _neighbours = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, MemberLinkState> _neighbours = new(StringComparer.Ordinal);
     private volatile bool _isClosing;
 
-    public BadMembers BadMembers { get; } = new(context, peers);
+    public UnstableMemberMonitor BadMembers { get; } = new(context, peers);
 
     /// <summary>Whether the node has had another member.</summary>
     public bool HasHadMembers { get; private set; }
@@ -95,7 +95,7 @@ internal sealed partial class Mesh(MessengerContext context, Peers peers)
 
         bool IsWaiting() => IsOpen && FindOthers(IsExpected).Length > 0;
 
-        bool IsExpected(Neighbour? neighbour)
+        bool IsExpected(MemberLinkState? neighbour)
         {
             TimeSpan rest = neighbour is { IsSettled: true }
                 ? TimeSpan.Zero
@@ -113,7 +113,7 @@ internal sealed partial class Mesh(MessengerContext context, Peers peers)
         await peers.Changes.UntilAsync(() => Links().Length == 0, timeout, context.Time, CancellationToken.None);
     }
 
-    private Neighbour? Find(string name)
+    private MemberLinkState? Find(string name)
     {
         lock (_gate)
         {
@@ -121,7 +121,7 @@ internal sealed partial class Mesh(MessengerContext context, Peers peers)
         }
     }
 
-    private Member[] FindOthers(Func<Neighbour?, bool> condition)
+    private Member[] FindOthers(Func<MemberLinkState?, bool> condition)
     {
         lock (_gate)
         {
@@ -176,7 +176,7 @@ internal sealed partial class Mesh(MessengerContext context, Peers peers)
     private void Follow(NodeEvent change, string name)
     {
         HasHadMembers |= name != context.Name;
-        Neighbour? known = _neighbours.GetValueOrDefault(name);
+        MemberLinkState? known = _neighbours.GetValueOrDefault(name);
         switch (change)
         {
             case MemberLeft when name == context.Name:
@@ -186,7 +186,7 @@ internal sealed partial class Mesh(MessengerContext context, Peers peers)
                 (known.Left, known.HasNoMessenger, known.Since) = (null, false, context.Time.GetTimestamp());
                 break;
             case MemberJoined or MemberUpdated when known is null && name != context.Name && IsOpen:
-                Add(change.Member, new Neighbour { Since = context.Time.GetTimestamp() });
+                Add(change.Member, new MemberLinkState { Since = context.Time.GetTimestamp() });
                 break;
             case MemberFailed { Reason: var reason }:
                 if (known is not null)
@@ -196,7 +196,7 @@ internal sealed partial class Mesh(MessengerContext context, Peers peers)
                     {
                         lock (_gate)
                         {
-                            _unmet[name] = known.Failed ?? context.Time.GetTimestamp();
+                            _unmet[name] = known.FailedSince ?? context.Time.GetTimestamp();
                         }
                     }
 
@@ -255,7 +255,7 @@ internal sealed partial class Mesh(MessengerContext context, Peers peers)
         }
     }
 
-    private void Add(Member member, Neighbour neighbour)
+    private void Add(Member member, MemberLinkState neighbour)
     {
         lock (_gate)
         {
@@ -266,7 +266,7 @@ internal sealed partial class Mesh(MessengerContext context, Peers peers)
         context.Errands.Start("keeping a link", stopping => KeepLinkedAsync(member, neighbour, stopping));
     }
 
-    private void Remove(string name, Neighbour neighbour)
+    private void Remove(string name, MemberLinkState neighbour)
     {
         lock (_gate)
         {
@@ -279,7 +279,7 @@ internal sealed partial class Mesh(MessengerContext context, Peers peers)
         neighbour.Gone.Cancel();
     }
 
-    private async Task KeepLinkedAsync(Member guest, Neighbour neighbour, CancellationToken stopping)
+    private async Task KeepLinkedAsync(Member guest, MemberLinkState neighbour, CancellationToken stopping)
     {
         using CancellationTokenRegistration end = stopping.UnsafeRegister(static gone => ((CancellationTokenSource)gone!).Cancel(), neighbour.Gone);
         await context.Supervisor.RunAsync("keeps the link with a member", KeepAsync, neighbour.Gone.Token);
@@ -299,7 +299,7 @@ internal sealed partial class Mesh(MessengerContext context, Peers peers)
     }
 
     private async Task ExchangeAsync(
-        Neighbour neighbour, Member member, IDataLink link, CancellationToken unwanted, CancellationToken stopping)
+        MemberLinkState neighbour, Member member, IDataLink link, CancellationToken unwanted, CancellationToken stopping)
     {
         if (_isClosing || neighbour.Gone.IsCancellationRequested)
         {

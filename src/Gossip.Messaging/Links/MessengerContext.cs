@@ -124,7 +124,7 @@ internal sealed class MessengerContext
     {
         if (without.Count > 0 && Options.Registry is null)
         {
-            QuorumLog.Guessed(what, string.Join(", ", without), Contact.Patience / TimeSpan.TicksPerSecond);
+            QuorumLog.Guessed(what, string.Join(", ", without), Contact.GiveUpTime / TimeSpan.TicksPerSecond);
         }
         else if (without.Count > 0)
         {

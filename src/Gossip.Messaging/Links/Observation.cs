@@ -51,10 +51,10 @@ internal readonly record struct Observation(
     /// </summary>
     public bool IsResponsive { get; init; }
 
-    /// <inheritdoc cref="Steadiness.IsUnsteady"/>
+    /// <inheritdoc cref="LeaseSteadiness.IsUnsteady"/>
     public bool IsUnsteady { get; init; }
 
-    /// <inheritdoc cref="Steadiness.IsLate"/>
+    /// <inheritdoc cref="LeaseSteadiness.IsLate"/>
     public bool IsLate { get; init; }
 
     public bool IsInTouch(long now) => HeldUntil > now && GrantedUntil > now && Presence == Presence.MayBeRunning;

@@ -253,7 +253,7 @@ internal sealed class PeerLink(Member member, IDataLink link, Peers peers, long 
     {
         lock (_gate)
         {
-            _queues.Room.Yielded(bytes);
+            _queues.Room.NoteOtherTraffic(bytes);
         }
     }
 

@@ -16,14 +16,14 @@ internal sealed class PeerQueues
     public PeerQueues(long maximumBytes, TimeProvider time)
     {
         Ordinary = new SendQueue(leader: _confirmed);
-        Room = new QueueRoom(Ordinary, maximumBytes, time);
+        Room = new SendQueueAdmission(Ordinary, maximumBytes, time);
     }
 
     /// <summary>Its first message is the greeting.</summary>
     public SendQueue Ordinary { get; }
 
     /// <summary>The room in <see cref="Ordinary"/>.</summary>
-    public QueueRoom Room { get; }
+    public SendQueueAdmission Room { get; }
 
     /// <summary>The streams that <see cref="Take"/> has bytes of.</summary>
     public Traffic Ready
@@ -63,7 +63,7 @@ internal sealed class PeerQueues
     }
 
     /// <summary>Moves the next messages of a stream into a frame, if that stream is still <see cref="Ready"/>.</summary>
-    /// <returns>As for <see cref="QueueRoom.Take"/>.</returns>
+    /// <returns>As for <see cref="SendQueueAdmission.Take"/>.</returns>
     public (int Length, bool HasDrained) Take(Span<byte> frame, Traffic stream)
     {
         if (!Ready.HasFlag(stream))
@@ -78,7 +78,7 @@ internal sealed class PeerQueues
         }
 
         int length = (stream == Traffic.Leases ? _leases : _confirmed).Take(frame);
-        Room.Yielded(length);
+        Room.NoteOtherTraffic(length);
         return (length, false);
     }
 

@@ -186,7 +186,7 @@ internal sealed class Peers(TimeProvider time, string application)
             {
                 long now = time.GetTimestamp();
                 ended = [.. _all.Where(peer => peer.End is null && DueOf(peer) <= now && TryEnd(peer, PeerEnd.OutOfReach))];
-                foreach (Peer presumed in _all.Where(peer => peer.Contact.Presumed is not null && DueOf(peer) <= now))
+                foreach (Peer presumed in _all.Where(peer => peer.Contact.PresumedAt is not null && DueOf(peer) <= now))
                 {
                     presumed.Since = now; // the registry may yet show that it runs
                 }

@@ -135,7 +135,7 @@ byte CatchingUp, Serving;         /* ServiceState; the rest are Waiting */
 byte New, Voting;                 /* VoteState; the rest are Suspended */
 byte Yielded;                     /* those that have not served since they lost a link at their own end */
 byte running, paused, ended, unlisted, cutFromRegistry;
-byte stalled;                     /* those of the paused that continue within Contact.Stall */
+byte stalled;                     /* those of the paused that continue within Contact.MinPause */
 byte DiscoveryWait;               /* those that have met, and still wait to be found by others */
 byte cut[N];                      /* the instances to which each cannot send */
 byte heldAtStop[N];               /* the instances that still hold a lease from before each stopped: VoterView.HasJustStopped */

@@ -64,7 +64,7 @@ internal enum VoterState
     Dismissed,
 
     /// <summary>
-    /// The peer is removed from the quorum, because it has not answered for <see cref="Links.Contact.Patience"/> (15 s). It may still run
+    /// The peer is removed from the quorum, because it has not answered for <see cref="Links.Contact.GiveUpTime"/> (15 s). It may still run
     /// behind a partition, so this is the rule's only guess, and is logged.
     /// </summary>
     GivenUp,

@@ -270,7 +270,7 @@ internal sealed class Voter(ulong instance, ulong self, QuorumStatus firstStatus
     /// </summary>
     public void Resume(long since, long now)
     {
-        bool wasPaused = !LastObservation.ToleratesStalls || now - since >= Contact.Stall; // [StallKeepsVote]
+        bool wasPaused = !LastObservation.ToleratesStalls || now - since >= Contact.MinPause; // [StallKeepsVote]
         MayHaveStoppedCountingUs |= wasPaused && IsAwaited(since); // [PauseSuspends]
         HasServedSincePause = false;
     }

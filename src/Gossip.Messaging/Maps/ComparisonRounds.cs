@@ -19,11 +19,11 @@ internal sealed class ComparisonRounds
     /// The sequence number of the latest local change of the map when the comparison began. Once the comparison is complete, the peer has
     /// all changes up to this one. Later changes, such as entries from other members, are not covered.
     /// </summary>
-    public long Compared { get; private set; }
+    public long LastChangeAtStart { get; private set; }
 
     public void Start(long lastChange, bool hasSlices)
     {
-        Compared = lastChange;
+        LastChangeAtStart = lastChange;
         _roundsLeft = hasSlices ? 3 : 2;
         _roundEndBytes = NotSet;
     }

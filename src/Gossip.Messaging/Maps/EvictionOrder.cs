@@ -7,7 +7,7 @@ namespace Gossip.Messaging.Maps;
 /// first evicts entries that were never read, but leaves them a share of the memory, in which new ones can wait for their first read
 /// (S3-FIFO; Yang and others, 2023).
 /// </summary>
-internal sealed class EvictionOrder(MapState map, EntryKinds kinds)
+internal sealed class EvictionOrder(MapState map, EntryKindTotals kinds)
 {
     /// <summary>
     /// For how long after its write, in ticks, a large unread value may exceed the tenth of the memory that unread entries get. Otherwise

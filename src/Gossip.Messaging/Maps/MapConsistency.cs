@@ -77,12 +77,12 @@ internal class MapConsistency(MapParts parts)
     /// Called when the initial load of entries from the peers is over. From then on, a map with confirmed writes may take part in its
     /// quorum.
     /// </summary>
-    public virtual void TakePart()
+    public virtual void OnLoaded()
     {
     }
 
     /// <summary>Called after the map has sent a peer its first request to compare their copies.</summary>
-    public virtual void Asked(Connection connection)
+    public virtual void OnComparisonRequested(Connection connection)
     {
     }
 
@@ -142,7 +142,7 @@ internal class MapConsistency(MapParts parts)
     /// Updates the consistency state, for example by completing the writes that are now acknowledged. Called at the end of each operation
     /// on the map, after the links have sent what they can.
     /// </summary>
-    public virtual void Follow()
+    public virtual void AfterChange()
     {
     }
 

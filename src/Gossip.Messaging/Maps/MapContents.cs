@@ -31,14 +31,14 @@ internal sealed class MapContents
     public MapContents(ReplicatedMapOptions options, ulong self)
     {
         _options = options;
-        Shared = new SharedEntries(self) { Kinds = options.MaximumMemory is null ? null : new EntryKinds(options) };
-        Lapses = new MapLapses(Shared, options);
+        Shared = new SharedEntries(self) { Kinds = options.MaximumMemory is null ? null : new EntryKindTotals(options) };
+        Lapses = new LapseRetention(Shared, options);
         Invalidations = Shared.Kinds is { } kinds ? new InvalidationQueue(Shared, kinds, options.InvalidationScope) : null;
     }
 
     public SharedEntries Shared { get; }
 
-    public MapLapses Lapses { get; }
+    public LapseRetention Lapses { get; }
 
     /// <summary>Only in a map that evicts.</summary>
     public InvalidationQueue? Invalidations { get; }
@@ -65,7 +65,7 @@ internal sealed class MapContents
     public long LatestTime { get; private set; }
 
     /// <summary>The bytes that count against the limit. Each eviction leaves a lapse, so the room for those stays free.</summary>
-    public long Needed => Shared.Memory + _ownedMemory + Lapses.Room;
+    public long Needed => Shared.Memory + _ownedMemory + Lapses.MemoryBudget;
 
     private IEnumerable<MapEntry> AllOwned => _owned.Values.SelectMany(entries => entries.Values);
 
@@ -138,7 +138,7 @@ internal sealed class MapContents
         _bytes += entry.Size - (replaced?.Size ?? 0);
         if (entry is ExpiringEntry expiring && replaced is not null)
         {
-            expiring.Hides = Math.Max(replaced.Deadline, (replaced as ExpiringEntry)?.Hides ?? 0);
+            expiring.ReplacedDeadline = Math.Max(replaced.Deadline, (replaced as ExpiringEntry)?.ReplacedDeadline ?? 0);
         }
 
         if (entry is ExpiringEntry { IsLapse: true } lapse)

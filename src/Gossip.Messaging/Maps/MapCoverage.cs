@@ -5,7 +5,7 @@ namespace Gossip.Messaging.Maps;
 /// <summary>
 /// Why one copy of a map lacks a version of an entry that another copy has. It decides whether the version is copied or discarded.
 /// </summary>
-internal enum Absence
+internal enum AbsenceReason
 {
     /// <summary>The copy may never have received the version, so it must be given it.</summary>
     Missed,
@@ -34,15 +34,15 @@ internal class MapCoverage
     /// <summary>
     /// Returns why the local copy lacks a version that a peer has sent: it missed the write, it has removed the entry, or it cannot tell.
     /// </summary>
-    public virtual Absence ExplainHere(MapEntry entry) => Absence.Missed;
+    public virtual AbsenceReason ExplainHere(MapEntry entry) => AbsenceReason.Missed;
 
     /// <summary>
     /// Returns why a peer lacks a version that the local copy has: it missed the write, it has removed the entry, or that is not known.
     /// </summary>
-    public virtual Absence ExplainThere(MapLink link, MapEntry entry) => Absence.Missed;
+    public virtual AbsenceReason ExplainThere(MapLink link, MapEntry entry) => AbsenceReason.Missed;
 
     /// <summary>Returns whether a peer has sent its version vector, which says which writes it has ever received.</summary>
-    public virtual bool IsKnownOf(MapLink link) => false;
+    public virtual bool HasVectorOf(MapLink link) => false;
 
     /// <summary>Returns whether a full comparison has given a peer all entries that this copy had before the two connected.</summary>
     public virtual bool HasCompared(MapLink link) => false;
@@ -105,7 +105,7 @@ internal class MapCoverage
     /// Records that this copy drops the tombstone of a removed, expired or evicted entry with this timestamp. If it lacks an older entry
     /// later, that may be because of the dropped tombstone.
     /// </summary>
-    public virtual void Forget(long time)
+    public virtual void OnTombstoneDropped(long time)
     {
     }
 }

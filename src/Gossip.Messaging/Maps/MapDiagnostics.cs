@@ -27,7 +27,7 @@ internal sealed class MapDiagnostics(ILogger logger, GuardedMeter meter, TimePro
 
     public ILogger Logger { get; } = logger;
 
-    public FileWatch Files { get; } = new(new MapLog(logger));
+    public MapDiskWatchdog Files { get; } = new(new MapLog(logger));
 
     /// <summary>A meter returns the same counter for each call.</summary>
     public static GuardedCounter RefusedEntriesOf(GuardedMeter meter) =>

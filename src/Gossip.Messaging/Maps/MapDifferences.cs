@@ -72,7 +72,7 @@ internal sealed class MapDifferences(MapState map, SharedEntries entries, MapEnt
         {
             int bucket = reader.ReadBucket();
             uint slices = areOfSlices ? (uint)reader.ReadInt32() : BucketSlices.All;
-            int count = reader.ReadCount(BucketDescriptions.StampLength);
+            int count = reader.ReadCount(BucketListingQueue.StampLength);
             if (count == 0 && link.Told == 0 && !areOfSlices)
             {
                 DiscardEnded(link, [.. entries.Bucket(bucket)]);
@@ -129,7 +129,7 @@ internal sealed class MapDifferences(MapState map, SharedEntries entries, MapEnt
     /// </summary>
     private void DiscardEnded(MapLink link, List<MapEntry> missing)
     {
-        if (map.History.Coverage.IsKnownOf(link) && !map.IsCurrent)
+        if (map.History.Coverage.HasVectorOf(link) && !map.IsCurrent)
         {
             missing.RemoveAll(entry => changes.Discards(link, entry, map.History.Coverage.ExplainThere(link, entry)));
         }
@@ -175,7 +175,7 @@ internal sealed class MapDifferences(MapState map, SharedEntries entries, MapEnt
         int removed = 0;
         foreach (MapEntry entry in missing.ToArray())
         {
-            if (!map.History.Coverage.IsKnownOf(link) && MapHistory.WasRemovedThere(link, entry))
+            if (!map.History.Coverage.HasVectorOf(link) && MapHistory.WasRemovedThere(link, entry))
             {
                 // Just this version: a third member may have written the key again since.
                 changes.Write(new MapEntry(entry.Key, new Stamp(entry.Stamp.Time + 1, map.Self), value: null), isOwned: false);

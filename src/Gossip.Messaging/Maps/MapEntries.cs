@@ -172,14 +172,14 @@ internal sealed class MapEntries(MapState map, MapLinks links)
     /// <param name="link">The link.</param>
     /// <param name="entry">The version.</param>
     /// <param name="absence">Why that side lacks it.</param>
-    public bool Discards(MapLink link, MapEntry entry, Absence absence)
+    public bool Discards(MapLink link, MapEntry entry, AbsenceReason absence)
     {
-        if (absence == Absence.Missed)
+        if (absence == AbsenceReason.Missed)
         {
             return false;
         }
 
-        if (absence == Absence.InDoubt)
+        if (absence == AbsenceReason.InDoubt)
         {
             map.Diagnostics.DiscardedInDoubt(map.Name, link.Connection.Member.Name);
         }
@@ -302,11 +302,11 @@ internal sealed class MapEntries(MapState map, MapLinks links)
         // Lapses are soon forgotten, and no newcomer gets them.
         if (entry is ExpiringEntry { IsLapse: true } lapse && MayLiveElsewhere(lapse))
         {
-            map.History.Coverage.Forget(lapse.Stamp.Time);
+            map.History.Coverage.OnTombstoneDropped(lapse.Stamp.Time);
         }
     }
 
     /// <summary>Whether an absent member may have a version that lasts. What was replaced before this copy served is unknown.</summary>
     private bool MayLiveElsewhere(ExpiringEntry lapse) =>
-        lapse.Hides - lapse.Arrival > MapLapses.Shortest || !map.HasServed || lapse.Stamp.Time < map.FirstServed;
+        lapse.ReplacedDeadline - lapse.Arrival > LapseRetention.MinimumRetention || !map.HasServed || lapse.Stamp.Time < map.FirstServed;
 }

@@ -68,7 +68,7 @@ internal sealed class MapExchange(
 
     public IEnumerable<MapReplica> Replicas => Volatile.Read(ref _maps).Select(entry => entry.Replica);
 
-    /// <inheritdoc cref="FileWatch.Conditions"/>
+    /// <inheritdoc cref="MapDiskWatchdog.Conditions"/>
     public IEnumerable<Condition> Conditions => diagnostics.Files.Conditions;
 
     /// <summary>Returns the map of this name. The first call creates it, reads its file and asks the linked members for their copies.</summary>
@@ -151,10 +151,10 @@ internal sealed class MapExchange(
         MessengerGuard.ThrowIfStopped(!replica.IsLoaded);
     }
 
-    /// <inheritdoc cref="FileWatch.WatchOpening"/>
+    /// <inheritdoc cref="MapDiskWatchdog.WatchOpening"/>
     public IDisposable? WatchOpening(string map, string? path) => diagnostics.Files.WatchOpening(map, path, timeProvider);
 
-    /// <inheritdoc cref="MapCalls.ApplyDueWrites"/>
+    /// <inheritdoc cref="WaitingMapCalls.ApplyDueWrites"/>
     public void ApplyDueWrites() => Array.ForEach(Volatile.Read(ref _maps), entry => entry.Calls.ApplyDueWrites());
 
     /// <summary>Waits until the maps are served that have had too little memory for what the others have.</summary>
@@ -264,7 +264,7 @@ internal sealed class MapExchange(
 
     private Entry Create<T>(string name, ReplicatedMapOptions options)
     {
-        var first = new FirstOptions(name, options.Copy(), diagnostics);
+        var first = new IgnoredOptionsCheck(name, options.Copy(), diagnostics);
         options = options.Copy();
         options.File = UsesFiles ? options.File : null;
         var state = new MapState(name, self, _clock, diagnostics, options) { StartTicks = _needsTicks.Set };
@@ -272,7 +272,7 @@ internal sealed class MapExchange(
         MapSaver? file = !replica.IsSavedTogether && options.File is { } path
             ? new MapSaver(replica, new MapFile(host.Disk, path, name, _clock, options.FileKeyring), diagnostics)
             : null;
-        var calls = new MapCalls(replica, timeProvider, Boundary, IsSimulated);
+        var calls = new WaitingMapCalls(replica, timeProvider, Boundary, IsSimulated);
         var entry = new Entry(new ReplicatedMap<T>(this, replica, calls, serializer, diagnostics), replica, calls, file, first);
         using IDisposable? watch = WatchOpening(name, options.File);
         file?.Open();
@@ -332,7 +332,7 @@ internal sealed class MapExchange(
     /// <param name="Calls">The calls that wait on it.</param>
     /// <param name="File">Its file, if it has one for itself.</param>
     /// <param name="Options">What it was opened with.</param>
-    private sealed record Entry(object Map, MapReplica Replica, MapCalls Calls, MapSaver? File, FirstOptions Options)
+    private sealed record Entry(object Map, MapReplica Replica, WaitingMapCalls Calls, MapSaver? File, IgnoredOptionsCheck Options)
     {
         private volatile bool _isOpen;
 

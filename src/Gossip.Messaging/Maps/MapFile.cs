@@ -40,7 +40,7 @@ internal sealed class MapFile(IMapDisk disk, string path, string map, MapClock c
 
     public string FullName => _path;
 
-    private MapFormat Format => new(disk, map, clock, keys, Path.GetFileName(_path));
+    private MapFileFormat Format => new(disk, map, clock, keys, Path.GetFileName(_path));
 
     /// <returns>The content, or <see langword="null"/> if there is no file, or it was read before.</returns>
     /// <exception cref="InvalidDataException">The content cannot be used. The file was set aside.</exception>
@@ -134,11 +134,11 @@ internal sealed class MapFile(IMapDisk disk, string path, string map, MapClock c
     /// <summary>A volume can come back empty. Another instance can delete the file of a stop at any moment.</summary>
     private bool IsStillThere(MapReplica replica) => !replica.Options.SaveOnlyAtStop && disk.Exists(_path);
 
-    private FileFault FaultOf(string damage)
+    private MapFileFault FaultOf(string damage)
     {
         using Stream file = disk.Open(_path, MapFileUse.Read);
         bool hasKeys = keys is not null;
-        return Format.HasOtherEncryption(file) ? FileFault.OtherEncryption(hasKeys) : FileFault.Damaged(damage, mayNeedKey: hasKeys);
+        return Format.HasOtherEncryption(file) ? MapFileFault.OtherEncryption(hasKeys) : MapFileFault.Damaged(damage, mayNeedKey: hasKeys);
     }
 
     private void DeleteAbandoned(DateTime before)

@@ -34,7 +34,7 @@ internal sealed class MapHistory(ReplicatedMapOptions options, long now)
         private set
         {
             field = value;
-            Coverage.Forget(value);
+            Coverage.OnTombstoneDropped(value);
         }
     }
 

@@ -5,7 +5,7 @@ using Gossip.Wire;
 namespace Gossip.Messaging.Maps;
 
 /// <summary>
-/// An incremental parser for the file of a map (see <see cref="MapFormat"/>). It takes the plain bytes in chunks, which may end
+/// An incremental parser for the file of a map (see <see cref="MapFileFormat"/>). It takes the plain bytes in chunks, which may end
 /// in the middle of an entry, and verifies the checksum at the end.
 /// </summary>
 /// <param name="map">The name of the map.</param>
@@ -106,8 +106,8 @@ internal sealed class MapImageParser(string map, Func<long, long> toOwnAge, Pred
     private void ReadHead(ref MapReader reader)
     {
         string format = reader.ReadKey();
-        _hasFormerTimes = format == MapFormat.FormerFormat;
-        bool isKnown = _hasFormerTimes || format is MapFormat.Format or MapFormat.FormatWithExpiry or MapFormat.FormatWithMarks;
+        _hasFormerTimes = format == MapFileFormat.FormerFormat;
+        bool isKnown = _hasFormerTimes || format is MapFileFormat.Format or MapFileFormat.FormatWithExpiry or MapFileFormat.FormatWithMarks;
         _isForeign = !isKnown || reader.ReadKey() != map;
         if (!_isForeign)
         {

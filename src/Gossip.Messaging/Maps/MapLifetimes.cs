@@ -14,7 +14,7 @@ internal sealed class MapLifetimes(MapState map, MapLinks links, MapEntries entr
     /// How many expired entries one sweep removes at most, which holds the map's lock for some milliseconds. A very large map has a
     /// higher limit, in proportion to its size.
     /// </summary>
-    public const int MostEnded = 5000;
+    public const int SweepLimit = 5000;
 
     /// <summary>
     /// The divisor that scales a sweep to a very large map: one sweep may remove one in this many of the entries that have an expiry. So
@@ -84,7 +84,7 @@ internal sealed class MapLifetimes(MapState map, MapLinks links, MapEntries entr
     {
         long now = map.Clock.Age;
         ExpiryQueue expiries = _shared.Expiries;
-        int limit = Math.Max(MostEnded, expiries.Count / SweepDivisor);
+        int limit = Math.Max(SweepLimit, expiries.Count / SweepDivisor);
         for (int steps = 0; steps < limit && expiries.FindDue(now, includesSliding: hasAllRenewals) is { } entry; steps++)
         {
             if (entry.Deadline > now)

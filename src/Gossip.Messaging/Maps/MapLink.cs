@@ -5,16 +5,16 @@ using Gossip.Wire;
 namespace Gossip.Messaging.Maps;
 
 /// <summary>
-/// What a map knows about one linked member, and what it sends that member next: first the <see cref="WaitingKeys"/>, then the
-/// <see cref="BucketDescriptions"/>, as far as the <see cref="SendWindow"/> has room. For one thread at a time.
+/// What a map knows about one linked member, and what it sends that member next: first the <see cref="EntrySendQueue"/>, then the
+/// <see cref="BucketListingQueue"/>, as far as the <see cref="MapSendWindow"/> has room. For one thread at a time.
 /// </summary>
 internal sealed class MapLink(Connection connection, MapState map)
 {
-    private readonly WaitingKeys _keys = new(map);
-    private readonly SendWindow _window = new(connection, map);
+    private readonly EntrySendQueue _keys = new(map);
+    private readonly MapSendWindow _window = new(connection, map);
     private readonly ComparisonRounds _rounds = new();
     private readonly MapWriter _batch = new();
-    private readonly LinkDelay _delay = new();
+    private readonly SendTimeEstimator _delay = new();
 
     /// <summary>The bytes up to the end of the last batch about slices. The next waits for it, so that leases get their turn.</summary>
     private long _slicesEnd;
@@ -27,9 +27,9 @@ internal sealed class MapLink(Connection connection, MapState map)
     /// <summary>Whether the member has said that it reads a <see cref="MapMessage.Coverage"/> and <see cref="BucketSlices"/>.</summary>
     public bool KnowsCoverage { get; set; }
 
-    public BucketDescriptions Descriptions => field ??= new BucketDescriptions(map.Contents.Shared, this);
+    public BucketListingQueue Descriptions => field ??= new BucketListingQueue(map.Contents.Shared, this);
 
-    public BatchReceiver Receiver { get; } = new(connection, map);
+    public MapBatchReceiver Receiver { get; } = new(connection, map);
 
     /// <summary>The last summary that the member sent.</summary>
     public MapSummary Summary { get; set; }
@@ -43,10 +43,10 @@ internal sealed class MapLink(Connection connection, MapState map)
     public Func<long, long> ToOwnAge => field ??= sent => _delay.ToOwnAge(sent, map.Clock.Age);
 
     /// <summary>The <see cref="MapContents.Offers"/> up to which all that was offered here has been sent.</summary>
-    public long Sent => _keys.HasTakenAllOffers && !_window.HasPieces ? map.Contents.Offers : _window.SentOffers;
+    public long Sent => _keys.HasBatchedAllKeys && !_window.HasPieces ? map.Contents.Offers : _window.SentSequence;
 
     /// <summary>The same for what the member has handled.</summary>
-    public long Delivered => _window.HandledBytes == _window.SentBytes ? Sent : _window.HandledOffers;
+    public long Delivered => _window.AcknowledgedBytes == _window.SentBytes ? Sent : _window.AcknowledgedSequence;
 
     /// <summary>Whether everything has been sent.</summary>
     public bool IsIdle => WaitingCount == 0 && !_window.HasPieces;
@@ -71,7 +71,7 @@ internal sealed class MapLink(Connection connection, MapState map)
     /// <summary>Sends all entries of a bucket.</summary>
     public void OfferBucket(int bucket) => _keys.AddBucket(bucket);
 
-    /// <inheritdoc cref="WaitingKeys.KeepUntilSent"/>
+    /// <inheritdoc cref="EntrySendQueue.KeepUntilSent"/>
     public void KeepUntilSent(MapEntry removal) => _keys.KeepUntilSent(removal);
 
     /// <summary>Drops the buckets that an earlier comparison has not sent yet.</summary>
@@ -104,10 +104,10 @@ internal sealed class MapLink(Connection connection, MapState map)
             _window.SendPiece(flushes);
         }
 
-        bool hasCompared = _rounds.Advance(IsIdle, _window.SentBytes, _window.HandledBytes);
+        bool hasCompared = _rounds.Advance(IsIdle, _window.SentBytes, _window.AcknowledgedBytes);
         if (hasCompared)
         {
-            Told = Math.Max(Told, _rounds.Compared);
+            Told = Math.Max(Told, _rounds.LastChangeAtStart);
         }
 
         return hasCompared;
@@ -133,8 +133,8 @@ internal sealed class MapLink(Connection connection, MapState map)
     {
         _batch.Clear();
         _keys.Fill(_batch, this);
-        long offers = _keys.TakenOffers;
-        if (_batch.Length == 0 && Descriptions.Count > 0 && _window.HandledBytes >= _slicesEnd)
+        long offers = _keys.BatchedSequence;
+        if (_batch.Length == 0 && Descriptions.Count > 0 && _window.AcknowledgedBytes >= _slicesEnd)
         {
             bool areSlices = Descriptions.AreSlicesNext;
             Descriptions.Fill(_batch);

@@ -39,7 +39,7 @@ internal sealed partial class MapReplica
     /// Makes the entries of a snapshot visible to readers that accept stale values, until the map serves. They are not merged into this
     /// copy, so they are neither sent to peers nor saved.
     /// </summary>
-    public void Preview(IEnumerable<MapEntry> entries, MapChanges journals)
+    public void Preview(IEnumerable<MapEntry> entries, JournalChanges journals)
     {
         _map.AssertLocked();
         foreach (MapEntry entry in entries)
@@ -57,7 +57,7 @@ internal sealed partial class MapReplica
     /// Merges some of a file's entries into the local copy, and applies their renewals from the journals. The newer version of each key
     /// wins, even if it has expired since. <see cref="EndLoad"/> must follow the last part.
     /// </summary>
-    public void LoadPart(IEnumerable<MapEntry> entries, MapChanges journals)
+    public void LoadPart(IEnumerable<MapEntry> entries, JournalChanges journals)
     {
         _map.AssertLocked();
         _map.History.Load(forgotten: 0, _map.Now);
@@ -80,7 +80,7 @@ internal sealed partial class MapReplica
     /// <param name="forgotten">The time up to which the file's writer had dropped its tombstones.</param>
     /// <param name="writes">The latest write of each writer, if the file has all their earlier ones.</param>
     /// <param name="journals">The changes that were read from the snapshot's journals.</param>
-    public void EndLoad(long forgotten, IEnumerable<Stamp> writes, MapChanges journals)
+    public void EndLoad(long forgotten, IEnumerable<Stamp> writes, JournalChanges journals)
     {
         _map.AssertLocked();
         foreach (MapEntry renewal in journals.Renewals)
@@ -106,7 +106,7 @@ internal sealed partial class MapReplica
         _links.Pump(flushes: false);
     }
 
-    private void Renew(MapEntry loaded, MapChanges journals)
+    private void Renew(MapEntry loaded, JournalChanges journals)
     {
         SharedEntries shared = _map.Contents.Shared;
         if (shared.Find(loaded.Key, loaded.KeyHash) is ExpiringEntry { IsRemoval: false } entry && journals.RenewalOf(entry) is { } renewal)

@@ -278,8 +278,8 @@ internal sealed partial class MapReplica
     /// <inheritdoc cref="MapConsistency.Open"/>
     public void Open() => _consistency.Open();
 
-    /// <inheritdoc cref="MapConsistency.TakePart"/>
-    public void TakePart() => Change(_consistency.TakePart);
+    /// <inheritdoc cref="MapConsistency.OnLoaded"/>
+    public void TakePart() => Change(_consistency.OnLoaded);
 
     /// <summary>Does what depends on time. Called ten times a second, if the map has asked for that.</summary>
     public void Tick() => Change(() =>
@@ -295,7 +295,7 @@ internal sealed partial class MapReplica
         lock (_gate)
         {
             _links.Send(connection, MapMessage.Ask);
-            _consistency.Asked(connection);
+            _consistency.OnComparisonRequested(connection);
         }
     }
 
@@ -412,7 +412,7 @@ internal sealed partial class MapReplica
                 throw new WireException("A batch of a map has an unknown type.");
         }
 
-        link.Receiver.Confirm(length, hasAccepted);
+        link.Receiver.Acknowledge(length, hasAccepted);
         _loading.Heard(link);
         if (!hasAccepted)
         {
@@ -425,7 +425,7 @@ internal sealed partial class MapReplica
     {
         _consistency.MakeRoom();
         _links.Pump(flushes);
-        _consistency.Follow();
+        _consistency.AfterChange();
     }
 
     private TaskCompletionSource? Written(bool flushes)

@@ -9,7 +9,7 @@ namespace Gossip.Messaging.Maps;
 /// </summary>
 internal sealed class MapSaver(MapReplica replica, MapFile file, MapDiagnostics diagnostics)
 {
-    private readonly FileWork _work = diagnostics.Files.Add(ConditionKind.MapFile, replica.Name, file.FullName);
+    private readonly WatchedDiskOperation _work = diagnostics.Files.Add(ConditionKind.MapFile, replica.Name, file.FullName);
 
     /// <summary>
     /// Whether the first attempt to read the file has failed, and no later one has succeeded. The file may be intact, so it must not be

@@ -164,7 +164,7 @@ internal sealed class LeaseManager(MessengerContext context, Peers peers, Mesh m
 
     public void Linked(Connection connection) => Change(clock =>
     {
-        connection.Peer.Contact.Link(connection, context.Options.BehindProxy);
+        connection.Peer.Contact.NoteLinked(connection, context.Options.BehindProxy);
         if (connection.Abilities.HasFlag(Abilities.Leases))
         {
             _connections.Add(connection);
@@ -187,7 +187,7 @@ internal sealed class LeaseManager(MessengerContext context, Peers peers, Mesh m
 
         Change(clock =>
         {
-            if (peer is { Connection: null } && peer.Contact.Lose(end, clock))
+            if (peer is { Connection: null } && peer.Contact.NoteLinkLost(end, clock))
             {
                 Array.ForEach(_quorums, quorum => quorum.YieldTo(peer));
             }
@@ -281,12 +281,12 @@ internal sealed class LeaseManager(MessengerContext context, Peers peers, Mesh m
         contact.Hear(_clock);
         if (operation == LeaseOperation.Request && !connection.IsReleased)
         {
-            contact.Grant(_clock, number);
+            contact.NoteGrantSent(_clock, number);
             connection.Reply(ExchangeKind.Leases, LeaseMessage.Write(LeaseOperation.Grant, number));
         }
         else if (operation == LeaseOperation.Grant)
         {
-            contact.Hold(_clock, number);
+            contact.NoteGrantReceived(_clock, number);
             CheckDistance(peer, asked: number);
         }
         else if (status is not null)
@@ -325,7 +325,7 @@ internal sealed class LeaseManager(MessengerContext context, Peers peers, Mesh m
     {
         if (peer.Contact.Distance.NoteAnswer(asked, _clock.Now) is { } roundTrip && _farPeers.Allows(out _))
         {
-            Log.TooFar(peer.Member.Name, roundTrip / TimeSpan.TicksPerMillisecond, Distance.Limit / TimeSpan.TicksPerMillisecond);
+            Log.TooFar(peer.Member.Name, roundTrip / TimeSpan.TicksPerMillisecond, DistanceCheck.Limit / TimeSpan.TicksPerMillisecond);
         }
     }
 
@@ -343,7 +343,7 @@ internal sealed class LeaseManager(MessengerContext context, Peers peers, Mesh m
             // A peer that was given up may reach the registry again, and give up this process in turn. [UnlistedCountsAgain]
             foreach (Peer peer in peers.All.Where(peer => peer.End is null or PeerEnd.OutOfReach))
             {
-                peer.Contact.IsGivenUp &= _clock.Now - peer.Contact.HeardAt > Registry.Expiry.Ticks;
+                peer.Contact.IsGivenUp &= _clock.Now - peer.Contact.HeardAt > Registry.EntryRetention.Ticks;
             }
         }
 
@@ -395,7 +395,7 @@ internal sealed class LeaseManager(MessengerContext context, Peers peers, Mesh m
             RequestLease(peer);
             long silence = _clock.Awake - contact.Heard;
             contact.IsSilent |= silence >= Contact.Lease;
-            bool isLongSilent = Math.Min(silence, _clock.Awake - contact.Pinged) >= Contact.Patience;
+            bool isLongSilent = Math.Min(silence, _clock.Awake - contact.PingAnsweredAt) >= Contact.GiveUpTime;
             if (isLongSilent && !context.HasNodeEnded && !MayBeRunning(peer) && !AwaitsListedInstance())
             {
                 GiveUp(peer, silence);
@@ -440,7 +440,7 @@ internal sealed class LeaseManager(MessengerContext context, Peers peers, Mesh m
     {
         foreach (Peer peer in peers.All)
         {
-            peer.Contact.Follow(_clock, IsShared(peer));
+            peer.Contact.NoteHeartbeat(_clock, IsShared(peer));
             if (peer is { Connection: { IsReleased: true } released, Contact.NeedsNotice: false })
             {
                 released.Abort(); // [ReleaseOutlastsLease]
@@ -455,7 +455,7 @@ internal sealed class LeaseManager(MessengerContext context, Peers peers, Mesh m
     /// </summary>
     private bool AwaitsListedInstance() =>
         !ServeWhenCutOff && Registry is { } registry
-        && (registry.Heirs.Any(Facts.IsUnlinked) || Array.Exists(_quorums, quorum => quorum.AwaitsSupport(_clock.Now)));
+        && (registry.PossibleDataHolders.Any(Facts.IsUnlinked) || Array.Exists(_quorums, quorum => quorum.AwaitsSupport(_clock.Now)));
 
     private bool IsShared(Peer peer)
     {
@@ -473,9 +473,10 @@ internal sealed class LeaseManager(MessengerContext context, Peers peers, Mesh m
     private void RequestLease(Peer peer)
     {
         // A heartbeat may come a little early.
-        if (peer.Connection is { } connection && _clock.Now - peer.Contact.Asked > 3 * Contact.Beat / 2 && _connections.Contains(connection))
+        if (peer.Connection is { } connection && _clock.Now - peer.Contact.RequestedAt > 3 * Contact.Beat / 2
+            && _connections.Contains(connection))
         {
-            peer.Contact.Asked = _clock.Now;
+            peer.Contact.RequestedAt = _clock.Now;
             connection.Send(ExchangeKind.Leases, LeaseMessage.Write(LeaseOperation.Request, _clock.Now));
             ProxyDetector.Follow(peer, _clock.Now);
         }

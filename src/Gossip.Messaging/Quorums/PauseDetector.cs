@@ -11,11 +11,11 @@ namespace Gossip.Messaging.Quorums;
 /// </summary>
 internal sealed class PauseDetector(MessengerContext context, Mesh mesh, LeaseManager leases)
 {
-    private const long Round = Contact.Round;
+    private const long Round = Contact.ProbeRound;
 
     /// <summary>
     /// How many rounds of probes in a row a peer must ignore, while its machine accepts the connections, to be declared paused. They last
-    /// longer than <see cref="Contact.Stall"/>, so a short stall is not taken for a pause. [StallIsNoPause]
+    /// longer than <see cref="Contact.MinPause"/>, so a short stall is not taken for a pause. [StallIsNoPause]
     /// </summary>
     private const int RoundsOfPause = 3;
 
@@ -31,11 +31,11 @@ internal sealed class PauseDetector(MessengerContext context, Mesh mesh, LeaseMa
     /// </summary>
     public void Start(Peer peer, RunningClock clock)
     {
-        peer.Contact.Probed = peer.Contact.Heard;
-        long silence = clock.Awake - Math.Max(peer.Contact.Heard, peer.Contact.Pinged);
+        peer.Contact.ProbedSilence = peer.Contact.Heard;
+        long silence = clock.Awake - Math.Max(peer.Contact.Heard, peer.Contact.PingAnsweredAt);
         var probe = new Probe(peer, MayBeExcused: peer.Contact.HeldUntil > clock.Now, peer.Contact.Heard, clock.Pauses)
         {
-            PrecedesGivingUp = silence > Contact.Patience / 3 && leases.WouldGiveUpUnverified,
+            PrecedesGivingUp = silence > Contact.GiveUpTime / 3 && leases.WouldGiveUpUnverified,
         };
         context.Errands.Start("looking into the silence of a peer", async stopping =>
         {
@@ -57,9 +57,9 @@ internal sealed class PauseDetector(MessengerContext context, Mesh mesh, LeaseMa
     /// <returns><see langword="false"/>, because no quorum has to look again.</returns>
     private static bool End(Probe probe)
     {
-        if (probe.Peer.Contact.Probed == probe.Heard)
+        if (probe.Peer.Contact.ProbedSilence == probe.Heard)
         {
-            probe.Peer.Contact.Probed = null;
+            probe.Peer.Contact.ProbedSilence = null;
         }
 
         return false;
@@ -87,16 +87,16 @@ internal sealed class PauseDetector(MessengerContext context, Mesh mesh, LeaseMa
             leases.Change(clock =>
             {
                 isIgnoring = probe.IsUndisturbed(clock) && contact.Evidence.Judge(Sign.Ignored) == Finding.Paused;
-                if (!isIgnoring || contact.Paused is not null)
+                if (!isIgnoring || contact.PausedAt is not null)
                 {
                     return false;
                 }
 
-                contact.Ignore(since ??= clock.Now - Round, clock.Now);
+                contact.NoteIgnoredProbes(since ??= clock.Now - Round, clock.Now);
                 if (rounds == 1)
                 {
-                    contact.Paused = clock.Now - Round;
-                    contact.Presumed = clock.Now;
+                    contact.PausedAt = clock.Now - Round;
+                    contact.PresumedAt = clock.Now;
                 }
 
                 return rounds == 1;
@@ -116,7 +116,7 @@ internal sealed class PauseDetector(MessengerContext context, Mesh mesh, LeaseMa
         {
             leases.Change(clock =>
             {
-                peer.Contact.Pinged = clock.Awake;
+                peer.Contact.PingAnsweredAt = clock.Awake;
                 peer.Contact.Steadiness.Hear(clock.Awake);
                 return false;
             });

@@ -30,7 +30,7 @@ internal sealed class PeerExitDetector(MessengerContext context, Peers peers, Me
     /// </summary>
     public void Check(Peer peer, Sign sign)
     {
-        int link = peer.Contact.Links;
+        int link = peer.Contact.LinkCount;
         if (TryEnd(peer, link, sign))
         {
             return;
@@ -50,7 +50,7 @@ internal sealed class PeerExitDetector(MessengerContext context, Peers peers, Me
     /// </summary>
     public void Watch(Connection connection)
     {
-        int link = connection.Peer.Contact.Links;
+        int link = connection.Peer.Contact.LinkCount;
         if (connection.Peer.Contact.IsVoter || HasEitherLeft(connection))
         {
             Start(stopping => WatchAsync(connection, link, stopping));
@@ -58,7 +58,7 @@ internal sealed class PeerExitDetector(MessengerContext context, Peers peers, Me
     }
 
     private static bool IsUndecided(Peer peer, int link) =>
-        peer is { Connection: null, End: null or PeerEnd.OutOfReach } && peer.Contact.Links == link;
+        peer is { Connection: null, End: null or PeerEnd.OutOfReach } && peer.Contact.LinkCount == link;
 
     private bool HasEitherLeft(Connection connection) =>
         connection.HasLeft || mesh.HasLeft(connection.Member.Name) || context.Cluster.LocalMember.State == MemberState.Left;
@@ -139,7 +139,7 @@ internal sealed class PeerExitDetector(MessengerContext context, Peers peers, Me
         Finding finding = Finding.None;
         leases.Change(clock =>
         {
-            finding = peer.Connection is null && peer.Contact.Links == link ? peer.Contact.Judge(sign, clock.Now) : Finding.None;
+            finding = peer.Connection is null && peer.Contact.LinkCount == link ? peer.Contact.Judge(sign, clock.Now) : Finding.None;
             return peer.End == PeerEnd.Crashed;
         });
         if (finding == Finding.None)

@@ -27,7 +27,7 @@ internal sealed class ProxyDetector(MessengerContext context, LeaseManager lease
         else if (contact.Outgoing is null && now >= contact.RouteDue)
         {
             contact.RouteDue = long.MaxValue;
-            int link = contact.Links;
+            int link = contact.LinkCount;
             context.Errands.Start("finding the route to a peer", stopping => FindAsync(peer, link, stopping));
         }
     }
@@ -46,7 +46,7 @@ internal sealed class ProxyDetector(MessengerContext context, LeaseManager lease
 
         leases.Change(clock =>
         {
-            if (peer.Contact.Links == link)
+            if (peer.Contact.LinkCount == link)
             {
                 peer.Contact.Outgoing = route == Route.Untold ? null : route;
                 peer.Contact.RouteDue = clock.Now + PeerLink.BetweenBeats.Ticks;

@@ -431,7 +431,8 @@ internal sealed class Quorum(LeaseManager leases, string what, MessageScope scop
     private void SendServingPeriods(Peer peer, SeparationTracker separation)
     {
         if (peer.Connection is { } connection && connection.Abilities.HasFlag(Abilities.ServiceRecords)
-            && separation.TakeLongest() is (long from, long to) && _servingHistory.Write(from, to, peer.Contact.Lead) is [_, ..] periods)
+            && separation.TakeLongest() is (long from, long to)
+            && _servingHistory.Write(from, to, peer.Contact.ClockOffset) is [_, ..] periods)
         {
             connection.Send(ExchangeKind.Leases, LeaseMessage.WriteServingPeriods(Key, periods));
         }

@@ -20,24 +20,24 @@ internal sealed class RegistryCrossCheck(MessengerContext context, Peers peers)
     public void Check(Quorum[] quorums, long now, bool wasLongPaused)
     {
         IRunningInstances? registry = context.Options.ServeWhenCutOff ? null : context.Options.Registry;
-        registry?.Abstain(quorums.Length > 0 && Array.TrueForAll(quorums, quorum => quorum.Abstains));
+        registry?.SetAbstaining(quorums.Length > 0 && Array.TrueForAll(quorums, quorum => quorum.Abstains));
         foreach (Peer peer in peers.All)
         {
             Contact contact = peer.Contact;
-            if (contact.Presumed is not { } since)
+            if (contact.PresumedAt is not { } since)
             {
                 continue;
             }
 
             // The last write of a process can take effect a moment after its end.
-            EntryNews news = registry is not null && IsInQuestion(peer)
-                ? registry.NewsOf(peer.Member.Name, TimeSpan.FromTicks(now - since - Contact.Lease))
-                : EntryNews.Expired;
-            if (news == EntryNews.Expired)
+            EntryActivity news = registry is not null && IsInQuestion(peer)
+                ? registry.GetEntryActivity(peer.Member.Name, TimeSpan.FromTicks(now - since - Contact.Lease))
+                : EntryActivity.Expired;
+            if (news == EntryActivity.Expired)
             {
-                contact.Presumed = null;
+                contact.PresumedAt = null;
             }
-            else if (news == EntryNews.Renewed)
+            else if (news == EntryActivity.Renewed)
             {
                 context.QuorumLog.StillRuns(peer.Member.Name);
                 Revive(peer, quorums); // [RenewalRefutes]
@@ -55,7 +55,7 @@ internal sealed class RegistryCrossCheck(MessengerContext context, Peers peers)
     /// shutdown, or if a later process has its name, and so owns the registry entry.
     /// </summary>
     private bool IsInQuestion(Peer peer) => peer.End != PeerEnd.Goodbye && peers.FindLatest(peer.Member.Name) == peer
-        && peer.Contact is { End: not Finding.None } or { Paused: not null };
+        && peer.Contact is { End: not Finding.None } or { PausedAt: not null };
 
     private void Revive(Peer peer, Quorum[] quorums)
     {

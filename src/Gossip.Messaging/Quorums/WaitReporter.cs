@@ -60,7 +60,7 @@ internal sealed class WaitReporter(QuorumLog log, string what)
             _reason = reason;
         }
 
-        if (waited >= Contact.Stall && !_hasWarned)
+        if (waited >= Contact.MinPause && !_hasWarned)
         {
             _hasWarned = true;
             log.Waits(what, reason.Describe());

@@ -8,7 +8,7 @@ namespace Gossip.Messaging.Snapshots;
 /// folder is too small, too slow or not shared by all instances, so that the operator learns of that before a shutdown loses entries.
 /// </summary>
 internal sealed class FolderMonitor(
-    MapReplica replica, SnapshotCoordinator state, SnapshotFolder folder, FileWork checks, TimeProvider time, SnapshotLog log)
+    MapReplica replica, SnapshotCoordinator state, SnapshotFolder folder, WatchedDiskOperation checks, TimeProvider time, SnapshotLog log)
 {
     private readonly FolderCapacityCheck _check = new(replica, folder);
     private readonly SharedFolderCheck? _sharing = state.HasRegistry ? null : new(replica.Self, folder);

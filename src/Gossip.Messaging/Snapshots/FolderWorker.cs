@@ -120,14 +120,14 @@ internal sealed class FolderWorker(MapReplica replica, SnapshotFolder folder, Sn
         }
     }
 
-    private FileFault FaultOf(string path, FolderWork.SetAside work)
+    private MapFileFault FaultOf(string path, FolderWork.SetAside work)
     {
         bool hasKeys = replica.Options.FileKeyring is not null;
         return work switch
         {
-            { Reason: SnapshotReader.LacksMemory } => FileFault.TooLarge(work.Reason),
-            { IsDamaged: true } when folder.HasOtherEncryption(path) => FileFault.OtherEncryption(hasKeys),
-            _ => FileFault.Damaged(work.Reason, mayNeedKey: work.IsDamaged && hasKeys),
+            { Reason: SnapshotReader.LacksMemory } => MapFileFault.TooLarge(work.Reason),
+            { IsDamaged: true } when folder.HasOtherEncryption(path) => MapFileFault.OtherEncryption(hasKeys),
+            _ => MapFileFault.Damaged(work.Reason, mayNeedKey: work.IsDamaged && hasKeys),
         };
     }
 

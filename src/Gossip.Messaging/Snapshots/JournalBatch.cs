@@ -14,7 +14,7 @@ namespace Gossip.Messaging.Snapshots;
 /// </param>
 /// <param name="PeerRequests">For each peer, the sequence number up to which the journal then has that peer's writes.</param>
 internal sealed record JournalBatch(
-    MapChanges Changes, long Epoch, long Sequence, List<(SnapshotPeer Peer, long RequestedUpTo)> PeerRequests)
+    JournalChanges Changes, long Epoch, long Sequence, List<(SnapshotPeer Peer, long RequestedUpTo)> PeerRequests)
 {
     /// <summary>Whether the batch has no changes and no new epoch, so that nothing has to be written to the journal file.</summary>
     public bool IsEmpty { get; init; }

@@ -55,7 +55,7 @@ internal sealed class MapSnapshots(MessengerContext context)
             ? Task.CompletedTask
             : context.Supervisor.RunAsync($"records the epoch of {name}", recorder.RunAsync, stopping));
 
-        FileWork WatchFolder() => map.State.Diagnostics.Files.Add(ConditionKind.Snapshots, replica.Name, folder.Directory);
+        WatchedDiskOperation WatchFolder() => map.State.Diagnostics.Files.Add(ConditionKind.Snapshots, replica.Name, folder.Directory);
     }
 
     /// <summary>

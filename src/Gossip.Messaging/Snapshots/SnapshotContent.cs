@@ -16,7 +16,7 @@ internal sealed class SnapshotContent(string path, SnapshotHeader header)
 
     private Queue<MapEntry> _changed = [];
     private Queue<MapEntry> _saved = [];
-    private MapChanges _changes = [];
+    private JournalChanges _changes = [];
 
     /// <summary>For each instance that wrote any of the entries merged so far, by its id, the timestamp of its newest such entry.</summary>
     private readonly Dictionary<ulong, long> _writers = [];
@@ -49,7 +49,7 @@ internal sealed class SnapshotContent(string path, SnapshotHeader header)
     /// Stores entries that were read from the disk, for the merge: the changes in the journals, and on the first read also the entries of
     /// the snapshot file itself.
     /// </summary>
-    public void Fill(MapImage? image, MapChanges changes)
+    public void Fill(MapImage? image, JournalChanges changes)
     {
         if (image is not null)
         {

@@ -217,7 +217,7 @@ internal sealed partial class SnapshotCoordinator : ISnapshotKeeper
     public JournalBatch TakeChanges()
     {
         _map.AssertLocked();
-        MapChanges changes = _map.Contents.Shared.Unsaved ?? [];
+        JournalChanges changes = _map.Contents.Shared.Unsaved ?? [];
         _map.Contents.Shared.Unsaved = [];
         long epoch = Math.Max(Epochs.JournalEpoch, MayServe ? Epochs.NextJournalEpoch : 0);
         return new JournalBatch(changes, epoch, _map.Contents.Offers, Peers.ConvertAll(other => (other, other.LastReport.RequestedUpTo)))

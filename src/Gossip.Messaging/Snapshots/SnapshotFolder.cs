@@ -110,7 +110,7 @@ internal sealed class SnapshotFolder(MapReplica replica, IMapDisk disk)
 
     /// <summary>
     /// Returns whether a snapshot file is encrypted although this map has no keys, or the reverse, which explains why it cannot be read.
-    /// See <see cref="MapFormat.HasOtherEncryption"/>.
+    /// See <see cref="MapFileFormat.HasOtherEncryption"/>.
     /// </summary>
     public bool HasOtherEncryption(string path)
     {
@@ -175,10 +175,10 @@ internal sealed class SnapshotFolder(MapReplica replica, IMapDisk disk)
     /// Returns the reader and writer for the entries of a snapshot file. The encryption is bound to the file's name and its journal ids, so
     /// that a change of that list is detected.
     /// </summary>
-    public MapFormat FormatOf(string path, ulong[] journalIds)
+    public MapFileFormat FormatOf(string path, ulong[] journalIds)
     {
         string name = string.Join('\n', journalIds.Select(id => $"{id:x16}").Prepend(Path.GetFileName(path)));
-        return new MapFormat(disk, replica.Name, replica.Clock, replica.Options.FileKeyring, name);
+        return new MapFileFormat(disk, replica.Name, replica.Clock, replica.Options.FileKeyring, name);
     }
 
     /// <summary>

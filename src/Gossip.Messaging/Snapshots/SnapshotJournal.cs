@@ -52,7 +52,7 @@ internal sealed class SnapshotJournal(IMapDisk disk, string path, MapClock clock
         // Its instance may still append. The valid length is read first, and all that it covers was written before it.
         using Stream file = disk.Open(path, MapFileUse.ReadUnlocked);
         long end = ReadHeader(file, path).Length;
-        Func<long, long> toOwnAge = MapFormat.ToOwnAge(clock);
+        Func<long, long> toOwnAge = MapFileFormat.ToOwnAge(clock);
 
         // Most records are short, and each read of a network share may be a round trip.
         long left = end - file.Position;
@@ -81,7 +81,7 @@ internal sealed class SnapshotJournal(IMapDisk disk, string path, MapClock clock
     /// the disk. Can be repeated after a failure.
     /// </summary>
     /// <exception cref="FileNotFoundException">Another instance has deleted the journal.</exception>
-    public void Append(MapChanges changes, long epoch)
+    public void Append(JournalChanges changes, long epoch)
     {
         // On a network share, a file that stays open cannot be deleted by others.
         using Stream file = disk.Open(path, MapFileUse.Change);

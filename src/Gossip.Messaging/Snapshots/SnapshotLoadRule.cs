@@ -152,7 +152,7 @@ internal sealed class SnapshotLoadRule
             return false;
         }
 
-        bool folderMayRecover = facts.IsColdStart && now - _failingSince < Contact.Patience;
+        bool folderMayRecover = facts.IsColdStart && now - _failingSince < Contact.GiveUpTime;
         bool listingMayBeOld = now - _missingSince < ListingTime;
         if (folderMayRecover || listingMayBeOld)
         {
@@ -203,7 +203,7 @@ internal sealed class SnapshotLoadRule
 
     private static bool HasDelivered(PeerLoader other) => other.Load.State == LoadState.Delivered;
 
-    private bool WaitsForRegistry(long now) => now - (_askingSince ??= now) < Contact.Patience;
+    private bool WaitsForRegistry(long now) => now - (_askingSince ??= now) < Contact.GiveUpTime;
 }
 
 /// <summary>

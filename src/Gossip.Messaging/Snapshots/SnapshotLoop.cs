@@ -20,7 +20,7 @@ internal sealed class SnapshotLoop
     private readonly SnapshotCoordinator _state;
     private readonly SnapshotFolder _folder;
     private readonly SnapshotLog _log;
-    private readonly FileWork _scans;
+    private readonly WatchedDiskOperation _scans;
     private readonly TimeProvider _time;
     private readonly FolderWorker _worker;
     private readonly PeerFilesPlan _peerFiles;
@@ -33,7 +33,8 @@ internal sealed class SnapshotLoop
     private volatile bool _isSearching;
 
     public SnapshotLoop(
-        MapReplica replica, SnapshotCoordinator state, SnapshotFolder folder, SnapshotLog log, FileWork scans, TimeProvider time)
+        MapReplica replica, SnapshotCoordinator state, SnapshotFolder folder, SnapshotLog log, WatchedDiskOperation scans,
+        TimeProvider time)
     {
         _replica = replica;
         _state = state;

@@ -61,7 +61,7 @@ internal sealed class SnapshotReader(MapReplica replica, SnapshotFolder folder, 
     /// </summary>
     private void ReadEntries(Stream file, SnapshotContent content)
     {
-        MapChanges changes = [];
+        JournalChanges changes = [];
         MapImage? image = null;
 
         // Journals grow for as long as their instances run, so they are read each time, and again after a long snapshot.

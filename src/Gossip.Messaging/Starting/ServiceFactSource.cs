@@ -25,8 +25,8 @@ internal sealed class ServiceFactSource(MessengerContext context, Peers peers, M
     /// <inheritdoc cref="IRunningInstances.IsListed"/>
     public bool IsListed => Registry?.IsListed ?? true;
 
-    /// <inheritdoc cref="IRunningInstances.Lapses"/>
-    public (int Count, bool IsExpired) RegistryExpiries => Registry?.Lapses ?? (0, true);
+    /// <inheritdoc cref="IRunningInstances.OwnEntryExpiries"/>
+    public (int Count, bool IsExpired) RegistryExpiries => Registry?.OwnEntryExpiries ?? (0, true);
 
     /// <summary>
     /// Whether a new instance would search for this one through seeds or a registry, and start without its data if it got no answer, as
@@ -46,7 +46,7 @@ internal sealed class ServiceFactSource(MessengerContext context, Peers peers, M
     /// Whether this instance's entry in the registry of running instances is not current, or the registry lists an instance with which it
     /// has no working link. False without a registry.
     /// </summary>
-    public bool DiffersFromRegistry => Registry is { } registry && (!registry.IsListed || registry.Names.Any(IsUnlinked));
+    public bool DiffersFromRegistry => Registry is { } registry && (!registry.IsListed || registry.OtherLiveInstances.Any(IsUnlinked));
 
     /// <inheritdoc cref="ObstacleTexts.AdviseOnRegistry"/>
     public string RegistryAdvice => ObstacleTexts.AdviseOnRegistry(Registry is not null);
@@ -79,7 +79,7 @@ internal sealed class ServiceFactSource(MessengerContext context, Peers peers, M
         Unmet = mesh.IsOpen && context.HasNode ? mesh.FindUnmet() : [],
         SearchObstacle = mayBeFirst ? SearchObstacle : null,
         RegistryObjection = Registry?.NotReadyReason,
-        UnmetElders = [.. Registry?.Elders.Where(HasNeverBeenPeer) ?? []],
+        UnmetElders = [.. Registry?.InstancesToJoin.Where(HasNeverBeenPeer) ?? []],
     };
 
     /// <summary>

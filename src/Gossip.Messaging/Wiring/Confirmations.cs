@@ -41,7 +41,7 @@ internal sealed class Confirmations(MessengerContext context, Peers peers, Mesh 
     private bool MayHaveMissedAll()
     {
         bool hasMetAnother = mesh.HasHadMembers || peers.All.Count > 0;
-        bool isOnlyOne = context.Options.Registry is { IsListed: true } registry && !registry.Names.Any();
+        bool isOnlyOne = context.Options.Registry is { IsListed: true } registry && !registry.OtherLiveInstances.Any();
         return context.Cluster.JoinState == JoinState.Joining && !hasMetAnother && !isOnlyOne;
     }
 

@@ -53,7 +53,7 @@ internal sealed class MessengerParts
         Peers.Exchanges[ExchangeKind.Leases] = _leases = new LeaseManager(context, Peers, Mesh, admission);
         Peers.Exchanges[ExchangeKind.SeedCheck] = admission.Seeds;
         Life = new LifeCycle(context, Mesh, admission.Seeds);
-        Peers.Exchanges[ExchangeKind.Guests] = new Guests(Peers, Mesh);
+        Peers.Exchanges[ExchangeKind.Guests] = new GuestIntroducer(Peers, Mesh);
         Peers.Exchanges[ExchangeKind.Topics] = Topics = new TopicExchange(Peers, context.Time, context.Options.MaximumLogBytes);
         Publications = new Publications(context, Topics, () => Life.IsLinked, Life.WaitUntilLinkedAsync);
         Peers.Exchanges[ExchangeKind.Requests] = Requests = new RequestExchange(context, Peers);

@@ -30,7 +30,7 @@ internal sealed class Prober(
     public required ViewDifferences Differences { get; init; }
 
     /// <summary>Gets the members whose acks show that their view differs.</summary>
-    public required RepairMailbox Repair { get; init; }
+    public required ViewRepairMailbox Repair { get; init; }
 
     /// <summary>The number of new members that wait for their place in the round.</summary>
     public int NewcomerCount => Math.Min(_newcomers.Reader.Count + order.NewcomerCount, ProbeOrder.MaximumNewcomers);
@@ -178,7 +178,7 @@ internal sealed class Prober(
     /// </summary>
     private void CompareWithRelay(PendingProbe probe)
     {
-        if (Differences.ExpectsBatch || probe.NackedBy is not { } source)
+        if (Differences.ExpectsUpdateBatch || probe.NackedBy is not { } source)
         {
             return;
         }

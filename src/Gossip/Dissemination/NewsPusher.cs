@@ -7,7 +7,7 @@ namespace Gossip.Dissemination;
 /// Pushes news to the neighbours: immediately while there is little of it, and otherwise at a fixed pace, in fuller packets. Only the
 /// newest message of each member waits (protocol section 10).
 /// </summary>
-internal sealed class NewsPusher(NodeContext node, PacketSender sender, Neighbours neighbours, NewsUnderWay underWay, Errands errands)
+internal sealed class NewsPusher(NodeContext node, PacketSender sender, Neighbours neighbours, UpdatesInFlight underWay, Errands errands)
 {
     /// <summary>The number of pushes that may follow each other without a wait.</summary>
     private const int Burst = 8;
@@ -18,7 +18,7 @@ internal sealed class NewsPusher(NodeContext node, PacketSender sender, Neighbou
     /// <summary>The number of updates for which room is kept while none waits.</summary>
     private const int KeptCapacity = 64;
 
-    private readonly Pace _pace = new(node.Time, NewsUnderWay.PushInterval, Burst);
+    private readonly Pace _pace = new(node.Time, UpdatesInFlight.PushInterval, Burst);
     private readonly OrderedDictionary<string, byte[]> _waiting = new(StringComparer.Ordinal);
     private bool _isPlanned;
 

@@ -46,7 +46,7 @@ internal sealed class NodeLoad(GossipOptions options, MemberTable table, JoinSto
 
             if (IsLarge && Budget.HasRepeatedSigns)
             {
-                bool hasMetStorm = storm.LastArrival >= Budget.ShortSince;
+                bool hasMetStorm = storm.LastArrival >= Budget.ReducedSince;
                 states |= hasMetStorm ? LoadStates.Overloaded | LoadStates.OverloadedByStorm : LoadStates.Overloaded;
             }
 

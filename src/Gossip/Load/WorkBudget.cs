@@ -84,7 +84,7 @@ internal sealed class WorkBudget(GossipOptions options, MemberTable table)
     /// The timestamp at which the latest period of overload began: the start of the delay that reduced the refill rate from its full
     /// value. If the rate is reduced now, it has been ever since.
     /// </summary>
-    public long ShortSince { get; private set; }
+    public long ReducedSince { get; private set; }
 
     /// <summary>
     /// How many times one sign of overload halves the bucket's size and refill rate: twice in a large cluster, and once in a small one,
@@ -190,7 +190,7 @@ internal sealed class WorkBudget(GossipOptions options, MemberTable table)
 
         if (Halvings == 0)
         {
-            ShortSince = Time.After(now, -delay);
+            ReducedSince = Time.After(now, -delay);
         }
 
         Refill();

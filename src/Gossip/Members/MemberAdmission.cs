@@ -8,7 +8,7 @@ namespace Gossip.Members;
 /// Passes on news from packets to the membership loop, and decides which nodes may be members before that loop sees them: by the allowed networks,
 /// the application's filter and its merge policy. The filter runs in its own loop, so that it delays only the news that it checks.
 /// </summary>
-internal sealed class MemberAdmission(NodeContext node, MembershipMailbox mailbox, NewsReader reader, NewsUnderWay underWay)
+internal sealed class MemberAdmission(NodeContext node, MembershipMailbox mailbox, NewsReader reader, UpdatesInFlight underWay)
 {
     private readonly Channel<AliveNews> _waiting = Channel.CreateBounded<AliveNews>(node.Options.Limits.HandoffQueueDepth);
 

@@ -149,9 +149,9 @@ internal sealed class Pinger(
             while (asked.Count < Pings && !probe.IsAcknowledged)
             {
                 var mask = new MemberMask(salt: unchecked(probe.SequenceNumber + (uint)asked.Count));
-                differences.UnderWay.Mark(mask);
+                differences.InFlight.Mark(mask);
                 asked.Add((mask.Salt, node.Table.Snapshot));
-                Send(address, probe, digest: differences.Own, mask: mask);
+                Send(address, probe, digest: differences.OwnDigest, mask: mask);
                 await probe.WaitAsync(node.Health.Stretch(node.Options.ProbeTimeout) / 2);
             }
 
@@ -205,7 +205,7 @@ internal sealed class Pinger(
     private void BeginProbe(Member target, PendingProbe probe)
     {
         sender.Begin();
-        LocalPing.Write(sender.Message, probe.SequenceNumber, target.Name, node.Local, digest: differences.Own);
+        LocalPing.Write(sender.Message, probe.SequenceNumber, target.Name, node.Local, digest: differences.OwnDigest);
         sender.AddMessage();
         if (target.State == MemberState.Suspect && node.Options.Rules.Buddy)
         {

@@ -20,7 +20,7 @@ internal sealed class PingHandler(
     public required ViewDifferences Differences { get; init; }
 
     /// <summary>Gets the nodes whose view differs, and those that offer a batch.</summary>
-    public required RepairMailbox Repair { get; init; }
+    public required ViewRepairMailbox Repair { get; init; }
 
     /// <summary>
     /// Answers a ping. If the packet contained a goodbye before it, the ack means that the goodbye was received. A datagram is answered with a datagram,

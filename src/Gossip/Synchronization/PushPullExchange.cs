@@ -19,9 +19,9 @@ internal sealed class PushPullExchange(
     NodeContext node, ITransport transport, StreamCodec codec, AddressWatch addressWatch, Introductions introductions, ExchangedMembers members)
 {
     private readonly ApplicationState _application = new(node.Options, node.Diagnostics, node.Table);
-    private readonly JoinAnswers _joinAnswers = new(node.Options.EnableCompression);
+    private readonly JoinAnswerCache _joinAnswers = new(node.Options.EnableCompression);
 
-    public required SeedWait SeedWait { get; init; }
+    public required SeedAnnouncementWait SeedWait { get; init; }
 
     public required AcceptanceCheck Acceptance { get; init; }
 
@@ -29,7 +29,7 @@ internal sealed class PushPullExchange(
 
     public required WorkBudget Budget { get; init; }
 
-    public required FirstMerge FirstMerge { get; init; }
+    public required InitialStateSync FirstMerge { get; init; }
 
     /// <summary>The node that last answered an exchange started by this node.</summary>
     public NodeAddress? LastPartner { get; private set; }

@@ -10,10 +10,10 @@ namespace Gossip.Synchronization;
 /// <summary>
 /// Exchanges the whole state with one member whenever the <see cref="PushPullSchedule"/> says so. This carries the application's state,
 /// and repairs the views of nodes that send no digest (protocol section 10). Three others make their own push/pulls: the joiner for a join
-/// or to heal, <see cref="StateCatchUp"/> after missed broadcasts, and <see cref="FirstMerge"/>.
+/// or to heal, <see cref="StateCatchUp"/> after missed broadcasts, and <see cref="InitialStateSync"/>.
 /// </summary>
 internal sealed class PushPullSyncer(
-    NodeContext node, SyncMailbox mailbox, PushPullExchange exchange, RepairMailbox repair, WorkQueue work, Random random)
+    NodeContext node, SyncMailbox mailbox, PushPullExchange exchange, ViewRepairMailbox repair, WorkQueue work, Random random)
 {
     private readonly WorkPermit _extra = new(work, WorkKind.PushPull, mailbox.Wake);
 
@@ -80,7 +80,7 @@ internal sealed class PushPullSyncer(
         if (_hasReturned && FindLastPartner() is { } last)
         {
             _hasReturned = false;
-            Differences.Guesses.Unsettle();
+            Differences.Digestless.Unsettle();
             repair.Ask(last.ListedAddress);
         }
     }
@@ -99,7 +99,7 @@ internal sealed class PushPullSyncer(
             await exchange.DialAsync(partner, join: false, cancellationToken);
             if (node.Table.Digest == before)
             {
-                Differences.Guesses.Settle(partner);
+                Differences.Digestless.Settle(partner);
             }
         }
         catch (Exception exception)

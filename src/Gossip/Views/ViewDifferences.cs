@@ -32,24 +32,24 @@ internal sealed class ViewDifferences(MemberTable table, GossipOptions options, 
     /// </summary>
     private readonly OrderedDictionary<uint, (int Tries, long Next)> _lasting = [];
 
-    public NewsUnderWay UnderWay { get; } = new(options);
+    public UpdatesInFlight InFlight { get; } = new(options);
 
     /// <summary>
     /// Decides when to make a full push/pull with nodes that send no digest of their member list, and so cannot be compared.
     /// </summary>
-    public ViewGuesses Guesses { get; } = new(options);
+    public DigestlessPeers Digestless { get; } = new(options);
 
     /// <summary>
     /// The digest (hash) of this node's member list to send in pings and acks. It is <see cref="Collecting"/> while a batch of
     /// membership updates is expected, and <see langword="null"/> if view repair is turned off.
     /// </summary>
-    public uint? Own => !options.Rules.RepairViews ? null : ExpectsBatch ? Collecting : table.Digest;
+    public uint? OwnDigest => !options.Rules.RepairViews ? null : ExpectsUpdateBatch ? Collecting : table.Digest;
 
     /// <summary>
     /// Whether member lists are not compared for now, because many members are joining at once, and the batch with their updates is about
     /// to change every node's list.
     /// </summary>
-    public bool ExpectsBatch => storm.State.ExpectsBatch();
+    public bool ExpectsUpdateBatch => storm.State.ExpectsUpdateBatch();
 
     private TimeProvider Time => options.TimeProvider;
 
@@ -59,7 +59,7 @@ internal sealed class ViewDifferences(MemberTable table, GossipOptions options, 
     /// </summary>
     public bool Differs(uint? digest) =>
         digest is not { } other
-            ? Guesses.IsUnsettled
+            ? Digestless.IsUnsettled
             : other != Collecting && IsWorthFetching(DifferenceTo(other));
 
     /// <summary>
@@ -67,7 +67,7 @@ internal sealed class ViewDifferences(MemberTable table, GossipOptions options, 
     /// a batch of membership updates is expected, and while this difference is backed off or given up after useless fetches.
     /// </summary>
     public bool IsWorthFetching(uint difference) =>
-        difference != 0 && !ExpectsBatch
+        difference != 0 && !ExpectsUpdateBatch
         && (!_lasting.TryGetValue(difference, out var known) || Time.GetTimestamp() >= known.Next);
 
     /// <summary>
@@ -82,20 +82,20 @@ internal sealed class ViewDifferences(MemberTable table, GossipOptions options, 
             return (digest, null);
         }
 
-        if (mask is null || Own is null or Collecting)
+        if (mask is null || OwnDigest is null or Collecting)
         {
-            return (Own, null);
+            return (OwnDigest, null);
         }
 
-        UnderWay.Mark(mask);
-        return (Own, new MaskedDigest(mask, mask.DigestOfRest(table.Snapshot)));
+        InFlight.Mark(mask);
+        return (OwnDigest, new MaskedDigest(mask, mask.DigestOfRest(table.Snapshot)));
     }
 
     /// <summary>
     /// Records that a fetch from another node has not removed this difference between the digests of their member lists. The next fetch
     /// for it is postponed, and after a few tries there is none. A fetch that was not answered does not count as a try.
     /// </summary>
-    public void Remains(uint difference, bool isAnswered)
+    public void NoteUnresolved(uint difference, bool isAnswered)
     {
         options.Strand.AssertCurrent();
         _lasting.Remove(difference, out var known);

@@ -15,7 +15,7 @@ internal record struct MessageReceipt : IFields
     /// <summary>How long the message has waited for room in the inbox, if it had to.</summary>
     public TimeSpan? Waited;
 
-    /// <summary>The places that the sender may use for connections.</summary>
+    /// <summary>The slots that the sender may use for connections.</summary>
     public uint? Share;
 
     /// <summary>Whether the receiver waits for another message on this connection.</summary>
@@ -40,9 +40,9 @@ internal record struct MessageReceipt : IFields
             writer.Write("More"u8, true);
         }
 
-        if (Share is { } places)
+        if (Share is { } slots)
         {
-            writer.Write("Share"u8, places);
+            writer.Write("Share"u8, slots);
         }
 
         if (Waited is { } time)

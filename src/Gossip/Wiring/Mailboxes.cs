@@ -15,7 +15,7 @@ internal sealed class Mailboxes(GossipOptions options)
 
     public SyncMailbox Syncer { get; } = new(options.Strand);
 
-    public RepairMailbox Repair { get; } = new(options.Strand);
+    public ViewRepairMailbox ViewRepair { get; } = new(options.Strand);
 
     /// <summary>The nodes that have answered a push/pull after they had left, for a messenger. The table does not list them.</summary>
     public Channel<Member> Draining { get; } =

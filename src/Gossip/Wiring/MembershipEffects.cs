@@ -131,7 +131,7 @@ internal sealed class MembershipEffects(
 
         if (node.Table.LiveCount > 2 && !ClusterScale.IsLarge(node.Table.LiveCount))
         {
-            network.Differences.Guesses.Unsettle(); // in a small cluster, gossip sends each message only a few times
+            network.Differences.Digestless.Unsettle(); // in a small cluster, gossip sends each message only a few times
         }
     }
 
@@ -185,8 +185,8 @@ internal sealed class MembershipEffects(
         if (_hasWithheld)
         {
             _hasWithheld = false;
-            network.Differences.Guesses.Unsettle();
-            mailboxes.Repair.Wake();
+            network.Differences.Digestless.Unsettle();
+            mailboxes.ViewRepair.Wake();
         }
 
         announcements.SendDirect();
@@ -196,7 +196,7 @@ internal sealed class MembershipEffects(
 
     public void Refused(string name, RefusalReason reason)
     {
-        network.Differences.UnderWay.AddRefused(name);
+        network.Differences.InFlight.AddRefused(name);
         node.Diagnostics.NewsRefused(name, reason);
     }
 

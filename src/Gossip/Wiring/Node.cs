@@ -56,9 +56,9 @@ internal sealed class Node
         Joining = new JoiningParts(Context, Network, Detection, Membership, Mailboxes, _errands);
         Messages = new MessageParts(Context, Network, Membership.Events, _errands);
         Messages.Receiver.BroadcastMissed += new StateCatchUp(Context, Joining.PushPull, Network.Work, _errands).Request;
-        _reception = new ReceptionParts(Context, Network, Detection, Membership, Joining, Messages, Mailboxes.Repair);
+        _reception = new ReceptionParts(Context, Network, Detection, Membership, Joining, Messages, Mailboxes.ViewRepair);
         Detection.Crashes.Restarted += member => Mailboxes.Syncer.ExchangeWith(member.ListedAddress);
-        Network.Detours.Opened += member => Mailboxes.Repair.Ask(member.ListedAddress);
+        Network.Detours.Opened += member => Mailboxes.ViewRepair.Ask(member.ListedAddress);
         Network.Detours.Declined += member => Mailboxes.Syncer.ExchangeWith(member.ListedAddress);
         Messages.Pusher.ExpectsMembers = ExpectsMembers;
         Detection.Suspects.AskStateAsync = Joining.Pull.AskAboutItselfAsync;
@@ -111,7 +111,7 @@ internal sealed class Node
         host.Start("prober", Detection.Prober.RunAsync);
         host.Start("gossiper", Membership.Gossiper.RunAsync);
         host.Start("broadcast pusher", Messages.Pusher.RunAsync);
-        host.Start("reader watch", new ReaderWatch(Context, Messages.Inbox).RunAsync);
+        host.Start("reader watch", new ReaderLagMonitor(Context, Messages.Inbox).RunAsync);
         host.Start("push/pull syncer", Joining.Syncer.RunAsync);
         host.Start("view repair", Joining.Repair.RunAsync);
         host.Start("work queue", Network.Work.RunAsync);
@@ -161,7 +161,7 @@ internal sealed class Node
     /// <inheritdoc cref="Cluster.WaitForJoinAsync"/>
     public async Task WaitForJoinAsync(CancellationToken cancellationToken)
     {
-        FirstMerge first = Joining.PushPull.FirstMerge;
+        InitialStateSync first = Joining.PushPull.FirstMerge;
         first.BeginCall();
         try
         {

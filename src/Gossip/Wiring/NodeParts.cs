@@ -52,7 +52,7 @@ internal sealed class NetworkParts
             options.RandomSeed is { } seed ? new Random(seed) : null,
             endPoint => node.Table.Snapshot.TryFind(endPoint, out Member? member) ? member.Name : null);
         Transport = transport;
-        Storm = new JoinStorm(options, node.Table, mailboxes.Repair.Wake);
+        Storm = new JoinStorm(options, node.Table, mailboxes.ViewRepair.Wake);
         Load = new NodeLoad(options, node.Table, Storm);
         Work = new WorkQueue(node, Load);
         Differences = new ViewDifferences(node.Table, options, Storm);
@@ -121,7 +121,7 @@ internal sealed class DetectionParts
         {
             Watches = Watches,
             Differences = network.Differences,
-            Repair = mailboxes.Repair,
+            Repair = mailboxes.ViewRepair,
 
             // The thread of the sockets is awake for the answer anyway. It can only wait for the system's clock, not for another one.
             Timers = network.Transport is SocketTransport sockets && node.Time == TimeProvider.System ? sockets.ReceiverTime : node.Time,
@@ -147,12 +147,12 @@ internal sealed class MembershipParts
         Events.Changed += network.Links.Update;
         Events.Changed += detection.Watches.LookSoon;
         Neighbours = new Neighbours(node, network.Links.IsForeign, node.NewRandom());
-        var pusher = new NewsPusher(node, network.Sender, Neighbours, network.Differences.UnderWay, errands);
+        var pusher = new NewsPusher(node, network.Sender, Neighbours, network.Differences.InFlight, errands);
         var announcements = new Announcements(node, network.Load, network.Storm, network.Queues.News, network.Sender, pusher);
         var effects = new MembershipEffects(node, announcements, network, detection, Events, mailboxes);
         var rules = new MembershipRules(node.Table, node.Local, effects, node.Options);
         News = new NewsReader(node.Table, node.Local);
-        Admission = new MemberAdmission(node, mailboxes.Membership, News, network.Differences.UnderWay);
+        Admission = new MemberAdmission(node, mailboxes.Membership, News, network.Differences.InFlight);
         Absent = rules.Absent;
         Actor = new MembershipActor(node, mailboxes.Membership, rules, effects, network.Pause);
         Gossiper = new Gossiper(node, network.Load, network.Queues, network.Sender, expectsMembers, node.NewRandom());
@@ -188,12 +188,12 @@ internal sealed class JoiningParts
         Status = new JoinStatus(node, seeds.IsSearchWanted, membership.Events);
         PushPull = new PushPullExchange(node, network.Transport, network.Codec, network.AddressWatch, introductions, members)
         {
-            SeedWait = new SeedWait(node, network.Queues.News, network.Pinger, mailboxes.Membership, mailboxes.Repair, errands)
+            SeedWait = new SeedAnnouncementWait(node, network.Queues.News, network.Pinger, mailboxes.Membership, mailboxes.ViewRepair, errands)
             {
                 Storm = network.Storm,
                 Load = network.Load,
             },
-            FirstMerge = new FirstMerge(node, () => Status.HasTried, errands),
+            FirstMerge = new InitialStateSync(node, () => Status.HasTried, errands),
             Storm = network.Storm,
             Budget = network.Load.Budget,
             Acceptance = new AcceptanceCheck(node, network.Transport, network.Codec, errands),
@@ -201,7 +201,7 @@ internal sealed class JoiningParts
         membership.Events.Changed += PushPull.FirstMerge.MembersChanged;
         var doubted = new DoubtedMembers(node, network.Pause, network.Pinger, mailboxes.Membership, network.Work, errands);
         Pull = new MemberPull(node, network.Transport, network.Codec, members, detection.Returns, network.Load.Budget);
-        Syncer = new PushPullSyncer(node, mailboxes.Syncer, PushPull, mailboxes.Repair, network.Work, node.NewRandom())
+        Syncer = new PushPullSyncer(node, mailboxes.Syncer, PushPull, mailboxes.ViewRepair, network.Work, node.NewRandom())
         {
             Load = network.Load,
             Differences = network.Differences,
@@ -211,7 +211,7 @@ internal sealed class JoiningParts
         PeerRecorder = new PeerRecorder(node, membership.Absent, membership.Events);
         Finder = new MemberFinder(node, seeds, membership.Absent, PeerRecorder, Status, Joiner);
         ProvisionalAddress = new ProvisionalAddress(node, network.AddressWatch, seeds, Joiner, Finder);
-        Repair = new AntiEntropy(node, mailboxes.Repair, network.Pinger, membership.Neighbours, Pull, doubted)
+        Repair = new AntiEntropy(node, mailboxes.ViewRepair, network.Pinger, membership.Neighbours, Pull, doubted)
         {
             Syncer = mailboxes.Syncer,
             Storm = network.Storm,
@@ -248,10 +248,13 @@ internal sealed class MessageParts
 
         ulong token = numbers();
         int batchLength = BroadcastOffer.CapacityOf(options.NodeName, network.Sender.Capacity);
-        var settings = new FeedSettings(options.NodeName, batchLength, options.ProbeTimeout, () => ++token, outbox.Replacements);
-        var feeds = new Feeds(node, outbox, support, settings);
-        var silent = new SilentFeeds(node, outbox, feeds, support, network.Pinger, errands);
-        Pusher = new BroadcastPusher(node, outbox, feeds, support, silent, network.Sender) { Replacements = new(node, outbox, errands) };
+        var settings = new BroadcastSenderSettings(options.NodeName, batchLength, options.ProbeTimeout, () => ++token, outbox.Replacements);
+        var routing = new BroadcastRouting(node, outbox, support, settings);
+        var downgrades = new DowngradeCheck(node, outbox, routing, support, network.Pinger, errands);
+        Pusher = new BroadcastPusher(node, outbox, routing, support, downgrades, network.Sender)
+        {
+            Replacements = new(node, outbox, errands),
+        };
         var missed = new MissedBroadcasts(node, Broadcasts, Receiver, errands);
         Offers = new OfferReceiver(node, Broadcasts, Receiver, missed, Pusher, network.Sender);
         events.Changed += Pusher.MembersChanged;
@@ -269,7 +272,7 @@ internal sealed class ReceptionParts
 
     public ReceptionParts(
         NodeContext node, NetworkParts network, DetectionParts detection, MembershipParts membership, JoiningParts joining,
-        MessageParts messages, RepairMailbox repair)
+        MessageParts messages, ViewRepairMailbox repair)
     {
         GossipLimits limits = node.Options.Limits;
         PushPullTurns = new Allowance(limits.MaximumPushPulls);

@@ -129,7 +129,7 @@ public sealed class ForgottenRemovalTests
         Stamp[] stamps = [new(Time: 1, Writer: 1), new(Time: 1000, Writer: 1000), new(Time: 1001, Writer: 1000)];
         Assert.That(
             stamps.Select(stamp => told.Explain(new MapEntry("key", stamp, []))),
-            Is.EqualTo([Absence.InDoubt, Absence.Ended, Absence.Missed]));
+            Is.EqualTo([AbsenceReason.InDoubt, AbsenceReason.Ended, AbsenceReason.Missed]));
     }
 
     [Test]
@@ -139,11 +139,11 @@ public sealed class ForgottenRemovalTests
         coverage.NoteLoadedSnapshot(forgotten: 5000);
         coverage.NoteForgottenTombstone(time: 6000);
         MapEntry[] entries = [new("early", new Stamp(Time: 4000, Writer: 1), []), new("late", new Stamp(Time: 5001, Writer: 1), [])];
-        Assert.That(entries.Select(coverage.Explain), Is.All.EqualTo(Absence.Missed), "the copy does not serve yet");
+        Assert.That(entries.Select(coverage.Explain), Is.All.EqualTo(AbsenceReason.Missed), "the copy does not serve yet");
 
         coverage.NoteCurrent(new(), now: 7000);
 
-        Assert.That(entries.Select(coverage.Explain), Is.EqualTo([Absence.InDoubt, Absence.Missed]));
+        Assert.That(entries.Select(coverage.Explain), Is.EqualTo([AbsenceReason.InDoubt, AbsenceReason.Missed]));
     }
 
     private static void Purge(MapCluster maps, int member) =>

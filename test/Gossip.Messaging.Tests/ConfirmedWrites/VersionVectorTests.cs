@@ -5,7 +5,7 @@ using Gossip.Messaging.Links;
 using Gossip.Messaging.Majority;
 using Gossip.Messaging.Maps;
 using Gossip.Wire;
-using static Gossip.Messaging.Maps.Absence;
+using static Gossip.Messaging.Maps.AbsenceReason;
 
 namespace Gossip.Messaging.Tests.ConfirmedWrites;
 
@@ -27,7 +27,7 @@ internal sealed class VersionVectorTests
     [TestCase(Writer, 10, Ended)]
     [TestCase(Writer, 11, Missed)]
     [TestCase(OtherWriter, 10, Missed)]
-    public void A_version_has_ended_if_the_copy_has_had_its_writer_up_to_then(ulong writer, int written, Absence expected)
+    public void A_version_has_ended_if_the_copy_has_had_its_writer_up_to_then(ulong writer, int written, AbsenceReason expected)
     {
         _copy.NoteCompleteUpTo(Writer, 10 * Second);
         _copy.NoteCompleteUpTo(Writer, 5 * Second);
@@ -39,7 +39,7 @@ internal sealed class VersionVectorTests
     [TestCase(Horizon + 1, 0, Missed)]
     [TestCase(10, Horizon + 15, Ended)]
     [TestCase(10, Horizon + 16, Missed)]
-    public void A_version_that_has_lived_after_the_forgotten_removals_was_missed(int written, int renewed, Absence expected)
+    public void A_version_that_has_lived_after_the_forgotten_removals_was_missed(int written, int renewed, AbsenceReason expected)
     {
         _copy.NoteCompleteUpTo(Writer, 2 * Horizon * Second);
         var life = new Lifetime(Lifetime.Never, Lifetime.Never, Sliding: Second, Renewal.At(renewed * Second));
@@ -58,7 +58,7 @@ internal sealed class VersionVectorTests
     [TestCase(Writer, true, Missed)]
     [TestCase(Writer, false, Ended)]
     [TestCase(OtherWriter, true, Ended)]
-    public void Serving_completes_the_writes_seen_unless_their_writer_is_still_awaited(ulong voter, bool isAwaited, Absence expected)
+    public void Serving_completes_the_writes_seen_unless_their_writer_is_still_awaited(ulong voter, bool isAwaited, AbsenceReason expected)
     {
         _copy.NoteWrite(new Stamp(10 * Second, Writer));
         Assert.That(Explain(_copy, Writer, 10), Is.EqualTo(Missed));
@@ -84,7 +84,7 @@ internal sealed class VersionVectorTests
     [TestCase(19, 15, InDoubt)]
     [TestCase(19, 16, Missed)]
     [TestCase(20, 11, Missed)]
-    public void The_last_five_seconds_of_a_writer_that_has_just_fallen_silent_are_in_doubt(int now, int written, Absence expected)
+    public void The_last_five_seconds_of_a_writer_that_has_just_fallen_silent_are_in_doubt(int now, int written, AbsenceReason expected)
     {
         _copy.NoteCompleteUpTo(Writer, 10 * Second);
 
@@ -114,7 +114,7 @@ internal sealed class VersionVectorTests
 
     [TestCase(10, InDoubt)]
     [TestCase(11, Missed)]
-    public void What_a_loaded_snapshot_had_forgotten_is_in_doubt_once_the_copy_serves(int written, Absence expected)
+    public void What_a_loaded_snapshot_had_forgotten_is_in_doubt_once_the_copy_serves(int written, AbsenceReason expected)
     {
         _copy.NoteLoadedSnapshot(forgotten: 10 * Second);
         Assert.That(Explain(_copy, OtherWriter, written), Is.EqualTo(Missed));
@@ -171,7 +171,7 @@ internal sealed class VersionVectorTests
     [TestCase(false, 50, Ended)]
     [TestCase(true, 50, InDoubt)]
     [TestCase(true, 51, Ended)]
-    public void A_full_copy_takes_no_writer_of_another_whose_time_is_in_doubt_anyway(bool isFull, int had, Absence expected)
+    public void A_full_copy_takes_no_writer_of_another_whose_time_is_in_doubt_anyway(bool isFull, int had, AbsenceReason expected)
     {
         _copy.NoteLoadedSnapshot(forgotten: 50 * Second);
         _copy.NoteCurrent(new QuorumVerdict(), now: 100 * Second);
@@ -207,7 +207,7 @@ internal sealed class VersionVectorTests
         Assert.That(() => Read(message.Written.ToArray()), Throws.TypeOf<WireException>().With.Message.Contains("too many writers"));
     }
 
-    private static Absence Explain(VersionVector copy, ulong writer, int written) =>
+    private static AbsenceReason Explain(VersionVector copy, ulong writer, int written) =>
         copy.Explain(new MapEntry("key", new Stamp(written * Second, writer), [1]));
 
     /// <summary>Covers as many writers as a copy keeps, each up to the second that equals its id.</summary>

@@ -152,7 +152,7 @@ public sealed class PeerQueuesTests
         {
             _queues.Room.TimeToWait(hasTurn: false);
             _time.Advance(TimeSpan.FromSeconds(0.6));
-            _queues.Room.Yielded(otherBytes);
+            _queues.Room.NoteOtherTraffic(otherBytes);
         }
 
         Assert.That(_queues.Room.TimeToWait(hasTurn: false), isSlow ? Is.EqualTo(TimeSpan.Zero) : Is.GreaterThan(TimeSpan.Zero));

@@ -106,7 +106,7 @@ internal sealed class Group
 
     public void GiveUp(ulong other)
     {
-        Seen[other] = new Observation(Now, Now, Silence: Contact.Patience, IsGivenUp: true);
+        Seen[other] = new Observation(Now, Now, Silence: Contact.GiveUpTime, IsGivenUp: true);
         Pass(0);
     }
 

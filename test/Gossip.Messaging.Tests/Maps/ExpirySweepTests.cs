@@ -6,7 +6,7 @@ namespace Gossip.Messaging.Tests.Maps;
 /// <summary>Tests when a map's periodic sweep removes expired entries, and how much work and memory that takes.</summary>
 public sealed class ExpirySweepTests
 {
-    private const int MostEnded = MapLifetimes.MostEnded;
+    private const int MostEnded = MapLifetimes.SweepLimit;
 
     /// <summary>The capacity, in entries, to which an emptied expiry queue shrinks: one page for each of its two heaps.</summary>
     private const int SmallestCapacity = 512;

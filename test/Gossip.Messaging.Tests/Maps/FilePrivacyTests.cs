@@ -42,7 +42,7 @@ public sealed class FilePrivacyTests(bool hasKey)
 
         foreach (string value in (string[])["apples", "cheese"])
         {
-            MapChanges changes = [];
+            JournalChanges changes = [];
             changes.Merge(new MapEntry("cart", new Stamp(1, 1), Encoding.UTF8.GetBytes(value)), MapOffer.Shared);
             journal.Append(changes, epoch: 0);
 

@@ -33,7 +33,7 @@ public sealed class LargeBucketTests
         Assert.That(one.Replica.Hash, Is.EqualTo(other.Replica.Hash));
         Assert.That(keys.Where(key => one.Replica.Find(key) is null), Is.EqualTo([keys[2]]));
         int bytes = network.Records.Where(message => message.Span[0] == (byte)MapMessage.Piece).Sum(message => message.Length);
-        Assert.That(bytes, Is.InRange(1, keys.Length * BucketDescriptions.StampLength / 3));
+        Assert.That(bytes, Is.InRange(1, keys.Length * BucketListingQueue.StampLength / 3));
     }
 
     private static void Set(FakeMember member, string key) => member.Replica.Set(key, [1], isOwned: false, life: null);

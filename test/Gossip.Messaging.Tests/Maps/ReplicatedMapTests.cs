@@ -75,7 +75,7 @@ public sealed class ReplicatedMapTests
         _network.Run(TimeSpan.FromMilliseconds(100));
         Assert.That(members[1].Map, Has.Count.EqualTo(5));
         Assert.That(members[1].Map.Values, Is.All.EqualTo(value));
-        Assert.That(_network.LongestMessage, Is.LessThan(SendWindow.PieceLength + 1000));
+        Assert.That(_network.LongestMessage, Is.LessThan(MapSendWindow.PieceLength + 1000));
     }
 
     [Test]

@@ -45,11 +45,11 @@ internal sealed class VirtualRegistry(VirtualCluster cluster)
 
         public bool IsListed => Stopped is null && !(registry.Now - CutOff >= TimeSpan.FromSeconds(12.5));
 
-        public TimeSpan Expiry => Gossip.Hosting.Registry.Sightings.Expiry;
+        public TimeSpan EntryRetention => Gossip.Hosting.Registry.Sightings.Expiry;
 
         public string? NotReadyReason => IsAdmitted ? null : "Other instances are registered, and this one reaches none.";
 
-        public IEnumerable<string> Heirs =>
+        public IEnumerable<string> PossibleDataHolders =>
             registry.Alive.Where(other => other != this && other.IsAdmitted).Select(other => other.Node!.Name);
 
         private bool IsAdmitted => _isAdmitted = _isAdmitted

@@ -11,7 +11,7 @@ namespace Gossip.Messaging.Tests.Quorums;
 [Category("Medium")]
 public sealed class DistanceTests
 {
-    private const int Limit = (int)(Distance.Limit / TimeSpan.TicksPerMillisecond);
+    private const int Limit = (int)(DistanceCheck.Limit / TimeSpan.TicksPerMillisecond);
     private const int TooFar = 258;
     private const int PresetHidesCrashes = 259;
 
@@ -68,7 +68,7 @@ public sealed class DistanceTests
     [Test]
     public void The_scattered_answers_of_a_busy_start_cause_no_warning()
     {
-        var distance = new Distance();
+        var distance = new DistanceCheck();
         int[] milliseconds = [400, 250, 600, 200, 320, 900, 280, 450, 230, 700];
 
         IEnumerable<long?> verdicts = Enumerable.Range(0, 50).Select(second => distance.NoteAnswer(
@@ -122,7 +122,7 @@ public sealed class DistanceTests
     [Test]
     public void Answers_that_one_fault_has_held_back_count_as_one()
     {
-        var distance = new Distance();
+        var distance = new DistanceCheck();
         long healed = TimeSpan.TicksPerMinute;
 
         IEnumerable<long?> verdicts = Enumerable.Range(1, 20).Select(question => distance.NoteAnswer(question * 2 * Contact.Beat, healed));

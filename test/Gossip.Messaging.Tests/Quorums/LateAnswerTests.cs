@@ -11,7 +11,7 @@ public sealed class LateAnswerTests
     [TestCase(1, 400, ExpectedResult = true)]
     public bool A_peer_is_late_after_two_late_answers_or_a_very_late_one(int firstMilliseconds, int secondMilliseconds)
     {
-        var steadiness = new Steadiness();
+        var steadiness = new LeaseSteadiness();
         steadiness.NoteAnswer(TimeSpan.TicksPerMillisecond);
 
         steadiness.NoteAnswer(firstMilliseconds * TimeSpan.TicksPerMillisecond);

@@ -50,7 +50,9 @@ public sealed class LeaseMessageTests
 
     [Test]
     public void An_introduction_without_an_address_or_a_name_is_refused([Values("", "name", "10.0.0.1:7946", "10.0.0.1:7946 ", "10.0.0.1 name")] string text) =>
-        Assert.That(() => new Guests(null!, null!).Receive(new SilentConnection(), System.Text.Encoding.UTF8.GetBytes(text)), Throws.TypeOf<WireException>());
+        Assert.That(
+            () => new GuestIntroducer(null!, null!).Receive(new SilentConnection(), System.Text.Encoding.UTF8.GetBytes(text)),
+            Throws.TypeOf<WireException>());
 
     private sealed class SilentConnection() : FakeConnection(7)
     {

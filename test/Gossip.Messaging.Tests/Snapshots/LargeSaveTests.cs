@@ -18,7 +18,7 @@ internal sealed class LargeSaveTests(bool isEncrypted)
     private readonly MapClock _clock = new(TimeProvider.System, TimeProvider.System);
     private readonly Keyring? _keys = isEncrypted ? new Keyring(new byte[32]) : null;
 
-    private MapFormat Format => new(HostServices.Standalone.Disk, "carts", _clock, _keys, "carts.map");
+    private MapFileFormat Format => new(HostServices.Standalone.Disk, "carts", _clock, _keys, "carts.map");
 
     [Test]
     public void Writing_and_reading_need_little_memory_beside_the_entries()
@@ -44,7 +44,7 @@ internal sealed class LargeSaveTests(bool isEncrypted)
         MapEntry[] entries = Entries([0, Mebibyte - 1200, Mebibyte, 1, Mebibyte, Mebibyte, 700_000, 5, 700_000, Mebibyte]);
         string path = Path.Combine(TemporaryFolder.Create("journal"), "carts.journal");
         var journal = new SnapshotJournal(HostServices.Standalone.Disk, path, _clock, _keys);
-        MapChanges changes = [];
+        JournalChanges changes = [];
         Array.ForEach(entries, entry => changes.Merge(entry, MapOffer.Shared));
         journal.Create(epoch: 0);
         journal.Append(changes, epoch: 0);

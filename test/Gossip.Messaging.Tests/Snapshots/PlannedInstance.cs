@@ -194,8 +194,8 @@ internal sealed class PlannedInstance
     {
         Peer voter = AddVoter(_time.GetUtcNow().AddDays(1), peer => _leases.Change(clock =>
         {
-            peer.Contact.Grant(clock, clock.Now);
-            peer.Contact.Hold(clock, clock.Now);
+            peer.Contact.NoteGrantSent(clock, clock.Now);
+            peer.Contact.NoteGrantReceived(clock, clock.Now);
             return false;
         }));
         _quorum.NoteHasOurEntries(voter);

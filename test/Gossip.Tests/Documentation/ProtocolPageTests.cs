@@ -22,7 +22,7 @@ public sealed class ProtocolPageTests
     {
         foreach (StormState state in Enum.GetValues<StormState>())
         {
-            string effects = $@"\| {Word(state.WithholdsArrivals())} \| {Word(state.ExpectsBatch())} \|";
+            string effects = $@"\| {Word(state.WithholdsArrivals())} \| {Word(state.ExpectsUpdateBatch())} \|";
             Assert.That(s_page, Does.Match($@"\| `{state}` \|[^|]+{effects}"));
         }
 

@@ -38,7 +38,7 @@ public sealed class MemberMemoryTests
         var detection = new DetectionParts(node, network, mailboxes, errands);
         _prober = detection.Prober;
         var neighbours = new Neighbours(node, network.Links.IsForeign, new Random(1));
-        var pusher = new NewsPusher(node, network.Sender, neighbours, network.Differences.UnderWay, errands);
+        var pusher = new NewsPusher(node, network.Sender, neighbours, network.Differences.InFlight, errands);
         var announcements = new Announcements(node, network.Load, network.Storm, _news, network.Sender, pusher);
         _effects = new MembershipEffects(node, announcements, network, detection, events, mailboxes);
         _rules = new MembershipRules(_table, local, _effects, _options);

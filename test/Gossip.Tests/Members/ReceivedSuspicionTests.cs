@@ -32,7 +32,7 @@ public sealed class ReceivedSuspicionTests
         var table = new MemberTable(10);
         var node = new NodeContext(options, new LocalNode("a", RuleFixture.At("a"), [], RuleFixture.Versions), table, new NodeDiagnostics(options));
         using GossipMetrics metrics = node.Diagnostics.Metrics;
-        var handler = new MemberAdmission(node, mailbox, new NewsReader(table), new NewsUnderWay(options));
+        var handler = new MemberAdmission(node, mailbox, new NewsReader(table), new UpdatesInFlight(options));
 
         var message = new ArrayBufferWriter<byte>();
         AccusationMessage.Write(message, type, 1, name, from);

@@ -55,7 +55,7 @@ internal sealed class RestingNode : IAsyncDisposable
         Sender = NewSender();
         PacketSender pings = NewSender();
         var errands = new Errands(_diagnostics.PartFailed);
-        var repair = new RepairMailbox();
+        var repair = new ViewRepairMailbox();
         var storm = new JoinStorm(options, _table, repair.Wake);
         var load = new NodeLoad(options, _table, storm);
         var differences = new ViewDifferences(_table, options, storm);
@@ -89,7 +89,7 @@ internal sealed class RestingNode : IAsyncDisposable
             node,
             Transport.Packets,
             new PingHandler(node, NewSender(), relays, PendingProbes, instances, reader) { Differences = differences, Repair = repair },
-            new MemberAdmission(node, _mailbox, reader, differences.UnderWay),
+            new MemberAdmission(node, _mailbox, reader, differences.InFlight),
             messages,
             instances);
 

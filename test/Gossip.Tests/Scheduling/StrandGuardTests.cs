@@ -14,10 +14,10 @@ public sealed class StrandGuardTests
     private static readonly Dictionary<string, Action<Node>> Changes = new()
     {
         ["SyncMailbox"] = node => node.Mailboxes.Syncer.Returned(),
-        ["RepairMailbox"] = node => node.Mailboxes.Repair.Ignore(1),
+        ["ViewRepairMailbox"] = node => node.Mailboxes.ViewRepair.Ignore(1),
         ["CrashCheck"] = node => node.Detection.Crashes.Confirm(node.Table.Snapshot[0]),
         ["JoinStatus"] = node => node.Joining.Status.ReachedNone([], hasTried: false),
-        ["ViewGuesses"] = node => node.Network.Differences.Guesses.Unsettle(),
+        ["DigestlessPeers"] = node => node.Network.Differences.Digestless.Unsettle(),
         ["PacketSender"] = node => node.Network.Sender.Begin(),
         ["MemberLinks"] = node => node.Network.Links.Reconnect(node.Table.Snapshot[0]),
         ["Instances"] = node => node.Network.Instances.Forget(),

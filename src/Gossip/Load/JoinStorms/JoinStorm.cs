@@ -47,7 +47,7 @@ internal sealed class JoinStorm(GossipOptions options, MemberTable table, Action
     /// When this node has to notify its neighbours that they can fetch the batch of joins that it has collected; <see langword="null"/>
     /// if it is collecting none.
     /// </summary>
-    public long? OfferDue => _rule.OfferDue(Step);
+    public long? BatchNoticeDue => _rule.BatchNoticeDue(Step);
 
     /// <summary>
     /// The timestamp at which a member last joined, returned or moved as part of a join storm; <see langword="null"/> if there has been
@@ -109,10 +109,10 @@ internal sealed class JoinStorm(GossipOptions options, MemberTable table, Action
     /// Records that this node notifies its neighbours of a batch with all the joins that it has held back so far. No further notice is
     /// due until more members join.
     /// </summary>
-    public void NoteOffer()
+    public void NoteBatchNotice()
     {
         options.Strand.AssertCurrent();
-        _rule.Offer(Now);
+        _rule.NoteBatchNotice(Now);
     }
 
     public void NoteFetchBegan(bool isBatch)

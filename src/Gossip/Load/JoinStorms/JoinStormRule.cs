@@ -119,7 +119,7 @@ internal sealed class JoinStormRule(GossipOptions options)
     /// arrived for a step, or when collecting has reached its time limit, whichever is earlier.
     /// </summary>
     /// <returns><see langword="null"/> if this node is collecting no batch.</returns>
-    public long? OfferDue(TimeSpan step)
+    public long? BatchNoticeDue(TimeSpan step)
     {
         if (_role != Role.Collector)
         {
@@ -189,7 +189,7 @@ internal sealed class JoinStormRule(GossipOptions options)
     /// Records that this node notifies its neighbours of a batch with all the joins so far. The time for collecting or awaiting the next
     /// batch starts now.
     /// </summary>
-    public void Offer(long now)
+    public void NoteBatchNotice(long now)
     {
         _batchBegan = now;
         if (_role == Role.Collector)

@@ -59,5 +59,5 @@ internal static class StormStates
     /// Returns whether a batch of membership updates is being collected or is spreading. Until it has arrived, the member lists of all
     /// nodes differ, so they are not compared.
     /// </summary>
-    public static bool ExpectsBatch(this StormState state) => state is not (StormState.Subsiding or StormState.Calm);
+    public static bool ExpectsUpdateBatch(this StormState state) => state is not (StormState.Subsiding or StormState.Calm);
 }

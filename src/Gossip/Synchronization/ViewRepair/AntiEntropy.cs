@@ -16,7 +16,7 @@ namespace Gossip.Synchronization.ViewRepair;
 /// backs off after a fetch that brings nothing.
 /// </summary>
 internal sealed class AntiEntropy(
-    NodeContext node, RepairMailbox mailbox, Pinger pinger, Neighbours neighbours, MemberPull pull, DoubtedMembers doubted)
+    NodeContext node, ViewRepairMailbox mailbox, Pinger pinger, Neighbours neighbours, MemberPull pull, DoubtedMembers doubted)
 {
     /// <summary>
     /// The longest time that a node waits, after it has fetched a batch of membership updates, for the sender's own new address to
@@ -45,7 +45,7 @@ internal sealed class AntiEntropy(
     /// Whether the waiting request may be served now. Fetching an announced batch of membership updates always may, but a comparison of
     /// member lists waits for the end of the back-off. Meanwhile, newer requests replace it.
     /// </summary>
-    private bool MayAsk => mailbox.HasBatch || Now >= _backoff.Until;
+    private bool MayAsk => mailbox.HasBatchNotice || Now >= _backoff.Until;
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
@@ -53,7 +53,7 @@ internal sealed class AntiEntropy(
         while (node.Options.Rules.RepairViews)
         {
             await mailbox.WaitAsync(cancellationToken);
-            if (Storm.OfferDue <= Now)
+            if (Storm.BatchNoticeDue <= Now)
             {
                 SendBatchNotice(node.Table.Digest);
             }
@@ -78,7 +78,7 @@ internal sealed class AntiEntropy(
     }
 
     private long? NextDue() =>
-        mailbox.HasRequest ? Math.Min(_backoff.Until, Storm.OfferDue ?? long.MaxValue) : Storm.OfferDue;
+        mailbox.HasRequest ? Math.Min(_backoff.Until, Storm.BatchNoticeDue ?? long.MaxValue) : Storm.BatchNoticeDue;
 
     private async Task CompareAsync(NodeAddress partner, CancellationToken cancellationToken)
     {
@@ -110,7 +110,7 @@ internal sealed class AntiEntropy(
         if (isInconclusive)
         {
             // The updates that were in flight have then arrived, or are lost.
-            await node.Time.DelayUntilAsync(node.Time.After(started, Differences.UnderWay.TravelTime), cancellationToken);
+            await node.Time.DelayUntilAsync(node.Time.After(started, Differences.InFlight.TravelTime), cancellationToken);
         }
     }
 
@@ -125,7 +125,7 @@ internal sealed class AntiEntropy(
             await pull.AskAboutItselfAsync(partner, cancellationToken);
             _backoff.Note(IsLive(partner) ? FetchResult.Updates : FetchResult.Nothing, Now, Storm.Step);
         }
-        else if (Differences.Guesses.NeedsExchange(partner) && Differences.Guesses.TryGuess())
+        else if (Differences.Digestless.NeedsExchange(partner) && Differences.Digestless.TryGuess())
         {
             Syncer.ExchangeWith(partner);
         }
@@ -139,29 +139,29 @@ internal sealed class AntiEntropy(
     private async Task<bool> TryRepairViewAsync(NodeAddress partner, ViewComparison comparison, CancellationToken cancellationToken)
     {
         uint difference = comparison.FindDifference();
-        if (difference == 0 && Differences.UnderWay.HasOnlyRefused())
+        if (difference == 0 && Differences.InFlight.HasOnlyRefused())
         {
-            Differences.Remains(Differences.DifferenceTo(comparison.Digest!.Value), isAnswered: true);
+            Differences.NoteUnresolved(Differences.DifferenceTo(comparison.Digest!.Value), isAnswered: true);
         }
 
-        bool isFlowing = Differences.UnderWay.IsFlowing;
+        bool isFlowing = Differences.InFlight.HasSpreadingUpdates;
         bool isGuess = isFlowing && comparison.Masked is null;
-        if (!Differences.IsWorthFetching(difference) || (isGuess && !Differences.Guesses.TryGuess()))
+        if (!Differences.IsWorthFetching(difference) || (isGuess && !Differences.Digestless.TryGuess()))
         {
             return false;
         }
 
         if (isFlowing)
         {
-            Differences.UnderWay.AddFetch();
+            Differences.InFlight.AddFetch();
         }
 
         FetchResult result = await FetchAsync(partner, isBatch: false, cancellationToken);
         if (!comparison.HasChanged(node.Table.Snapshot))
         {
-            Differences.Remains(difference, isAnswered: result != FetchResult.Failed);
+            Differences.NoteUnresolved(difference, isAnswered: result != FetchResult.Failed);
         }
-        else if (result == FetchResult.Batch)
+        else if (result == FetchResult.UpdateBatch)
         {
             SendBatchNotice(node.Table.Digest);
         }
@@ -197,7 +197,7 @@ internal sealed class AntiEntropy(
             Storm.NoteSeedDone();
         }
 
-        if (result == FetchResult.Batch)
+        if (result == FetchResult.UpdateBatch)
         {
             SendBatchNotice(batch);
         }
@@ -228,7 +228,7 @@ internal sealed class AntiEntropy(
 
         if (hasWithheld && result != FetchResult.Failed)
         {
-            result = FetchResult.Batch;
+            result = FetchResult.UpdateBatch;
         }
 
         _backoff.Note(result, Now, Storm.Step);
@@ -278,7 +278,7 @@ internal sealed class AntiEntropy(
     /// </summary>
     private void SendBatchNotice(uint batch)
     {
-        Storm.NoteOffer();
+        Storm.NoteBatchNotice();
         mailbox.Ignore(batch);
         foreach (Member neighbour in neighbours.For(node.Local.Name))
         {

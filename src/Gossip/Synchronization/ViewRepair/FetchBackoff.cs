@@ -21,7 +21,7 @@ internal enum FetchResult
     /// The answer had members that joined in a join storm, when too many join to be gossiped one by one. They reach this node's
     /// neighbours only if it sends them a notice to fetch the batch.
     /// </summary>
-    Batch,
+    UpdateBatch,
 }
 
 /// <summary>
@@ -51,7 +51,7 @@ internal sealed class FetchBackoff(TimeProvider time, long started)
 
     public void Note(FetchResult result, long now, TimeSpan step)
     {
-        if (result is FetchResult.Updates or FetchResult.Batch)
+        if (result is FetchResult.Updates or FetchResult.UpdateBatch)
         {
             _nextWait = 1;
             Until = now;

@@ -56,10 +56,10 @@ internal sealed class BroadcastBackpressure
     /// releases the callers that are now inside it. If no member is catching up, all callers are released.
     /// </summary>
     /// <returns>When to call again, because that member may have fallen silent.</returns>
-    public TimeSpan MoveWindow(List<Feed> senders, TimeSpan now)
+    public TimeSpan MoveWindow(List<BroadcastSender> senders, TimeSpan now)
     {
-        Feed? slowest = FindFurthestBehind(senders, now);
-        _windowEnd = slowest is null ? long.MaxValue : slowest.History.OffsetFrom(slowest.Complete) + WindowBytes;
+        BroadcastSender? slowest = FindFurthestBehind(senders, now);
+        _windowEnd = slowest is null ? long.MaxValue : slowest.History.OffsetFrom(slowest.AllConfirmedUpTo) + WindowBytes;
         while (Count > 0 && _waiting.Peek().Broadcast.Offset < _windowEnd)
         {
             AnswerOldest();
@@ -78,13 +78,13 @@ internal sealed class BroadcastBackpressure
         }
     }
 
-    private static Feed? FindFurthestBehind(List<Feed> senders, TimeSpan now)
+    private static BroadcastSender? FindFurthestBehind(List<BroadcastSender> senders, TimeSpan now)
     {
-        Feed? slowest = null;
-        foreach (Feed sender in senders)
+        BroadcastSender? slowest = null;
+        foreach (BroadcastSender sender in senders)
         {
             bool isCatchingUp = sender.FindEndOfCatchingUp() > now;
-            if (isCatchingUp && sender.Complete < (slowest?.Complete ?? long.MaxValue))
+            if (isCatchingUp && sender.AllConfirmedUpTo < (slowest?.AllConfirmedUpTo ?? long.MaxValue))
             {
                 slowest = sender;
             }

@@ -4,7 +4,7 @@ namespace Gossip.UserMessages.Broadcasts;
 
 /// <summary>
 /// A log of recent broadcasts in the order of their arrival, kept so that they can be sent again to a member that lacks them. Each member's
-/// <see cref="Feed"/> reads it at its own pace. A broadcast's position is its sequence number in this log.
+/// <see cref="BroadcastSender"/> reads it at its own pace. A broadcast's position is its sequence number in this log.
 /// </summary>
 /// <param name="retention">How long a broadcast is kept.</param>
 internal sealed class BroadcastHistory(TimeSpan retention)
@@ -54,13 +54,13 @@ internal sealed class BroadcastHistory(TimeSpan retention)
     /// The lowest position that is still being delivered to a member which has lately made progress. Broadcasts from there on do not expire
     /// by age: only the memory limit removes them.
     /// </summary>
-    public long Needed { get; set; } = long.MaxValue;
+    public long FirstNeeded { get; set; } = long.MaxValue;
 
     /// <summary>
     /// The lowest position that some receiving member has not acknowledged, whether that member still answers or not. While the oldest
     /// payload is at or beyond it, the higher memory limit applies.
     /// </summary>
-    public long Lacked { get; set; } = long.MaxValue;
+    public long FirstUnconfirmed { get; set; } = long.MaxValue;
 
     /// <summary>How many bytes the log holds beyond its usual limit, <see cref="MostBytes"/>, because a member is behind.</summary>
     public long ExtraBytes => Math.Max(0, _bytes - MostBytes);
@@ -84,7 +84,7 @@ internal sealed class BroadcastHistory(TimeSpan retention)
 
     public bool IsEmpty => Start == End && LastRemoved is null;
 
-    private int MemoryLimit => _released < Lacked ? MostBytes : MostLackedBytes;
+    private int MemoryLimit => _released < FirstUnconfirmed ? MostBytes : MostLackedBytes;
 
     public KeptBroadcast this[long position]
     {
@@ -148,7 +148,7 @@ internal sealed class BroadcastHistory(TimeSpan retention)
     /// <param name="release">Called for each. Must end its push.</param>
     public void Expire(TimeSpan now, Action<KeptBroadcast> release)
     {
-        while (Pushing.First?.Value is { } oldest && oldest.Position < Needed && now - oldest.Added > retention)
+        while (Pushing.First?.Value is { } oldest && oldest.Position < FirstNeeded && now - oldest.Added > retention)
         {
             release(oldest);
             oldest.KeptSince = oldest.Added;
@@ -171,7 +171,7 @@ internal sealed class BroadcastHistory(TimeSpan retention)
             _bytes -= oldest.Size;
         }
 
-        while (Start < _released && (Start < Needed || _released - Start > MostGone))
+        while (Start < _released && (Start < FirstNeeded || _released - Start > MostGone))
         {
             KeptBroadcast oldest = this[Start];
             _ring[Start++ % _ring.Length] = null;
@@ -194,5 +194,5 @@ internal sealed class BroadcastHistory(TimeSpan retention)
     }
 
     private bool IsOverdue(KeptBroadcast broadcast, TimeSpan now) =>
-        broadcast.Position < Needed && now - broadcast.KeptSince > retention;
+        broadcast.Position < FirstNeeded && now - broadcast.KeptSince > retention;
 }

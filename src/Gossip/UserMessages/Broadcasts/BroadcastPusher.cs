@@ -8,11 +8,11 @@ using Gossip.Wire;
 namespace Gossip.UserMessages.Broadcasts;
 
 /// <summary>
-/// The loop that sends broadcasts to members. It drives one <see cref="Feed"/> for each receiving member, sends their packets,
+/// The loop that sends broadcasts to members. It drives one <see cref="BroadcastSender"/> for each receiving member, sends their packets,
 /// and completes each broadcast that the members have acknowledged. Sleeps while no broadcast is kept.
 /// </summary>
 internal sealed class BroadcastPusher(
-    NodeContext node, Outbox outbox, Feeds routing, OfferSupport support, SilentFeeds downgrades, PacketSender packets)
+    NodeContext node, Outbox outbox, BroadcastRouting routing, OfferSupport support, DowngradeCheck downgrades, PacketSender packets)
 {
     /// <summary>A backlog is logged only if the oldest broadcast has been in the queue for longer than this many probe timeouts.</summary>
     private const int TimeoutsOfBacklog = 10;
@@ -23,7 +23,7 @@ internal sealed class BroadcastPusher(
     /// Measures for how long callers have been held back for a member that is catching up, for the log. They wait in turn for that member's
     /// backlog and for its acknowledgements, so one period may have gaps of seconds.
     /// </summary>
-    private readonly WaitingSpell _backpressurePeriod = new(TimeoutsOfBacklog * node.Options.ProbeTimeout);
+    private readonly BackpressurePeriod _backpressurePeriod = new(TimeoutsOfBacklog * node.Options.ProbeTimeout);
 
     private List<byte[]> _messages = [];
     private (TimeSpan Began, long OwnEnd, TaskCompletionSource Done)? _flush;
@@ -72,10 +72,10 @@ internal sealed class BroadcastPusher(
 
     public void Accept(in OfferAnswer answer)
     {
-        Feed? awaited;
+        BroadcastSender? awaited;
         lock (outbox.Gate)
         {
-            Feed? own = TryAccept(routing.Own, answer);
+            BroadcastSender? own = TryAccept(routing.Own, answer);
             if (own is null && TryAccept(routing.Relayed, answer) is null)
             {
                 support.Accept(answer.Token);
@@ -87,8 +87,8 @@ internal sealed class BroadcastPusher(
         if (answer.IsBusy && awaited is not null)
         {
             TimeSpan now = outbox.Now;
-            TimeSpan added = awaited.Waiting.Add(now, now);
-            node.Diagnostics.Broadcasts.WaitFor(awaited.Member, added, awaited.Waiting.Duration);
+            TimeSpan added = awaited.InboxBackpressure.Add(now, now);
+            node.Diagnostics.Broadcasts.WaitFor(awaited.Member, added, awaited.InboxBackpressure.Duration);
         }
 
         outbox.Changed.Set();
@@ -128,15 +128,15 @@ internal sealed class BroadcastPusher(
             return;
         }
 
-        Feed? behind;
+        BroadcastSender? behind;
         lock (outbox.Gate)
         {
             TimeSpan now = outbox.Now;
             long repairedFrom = hasShutDown ? outbox.Own.End : outbox.Own.Start;
-            behind = routing.Own.Find(sender => sender.Complete < repairedFrom && IsLeftBehind(sender));
+            behind = routing.Own.Find(sender => sender.AllConfirmedUpTo < repairedFrom && IsLeftBehind(sender));
 
             // A member that still answers learns of its losses from the offers, unless those have ended.
-            bool IsLeftBehind(Feed sender) => sender.IsStalled(now) || (hasShutDown && sender.Backlog is not null);
+            bool IsLeftBehind(BroadcastSender sender) => sender.IsStalled(now) || (hasShutDown && sender.Backlog is not null);
         }
 
         if (behind is not null)
@@ -150,13 +150,13 @@ internal sealed class BroadcastPusher(
     /// have acknowledged them, even an unresponsive one, because no other member can supply them.
     /// </summary>
     private bool IsFlushed(TimeSpan began, long ownEnd) => (outbox.Oldest is null || outbox.Oldest.Added > began)
-        && (node.Options.MessageRelay is not null || routing.Own.TrueForAll(sender => sender.Complete >= ownEnd));
+        && (node.Options.MessageRelay is not null || routing.Own.TrueForAll(sender => sender.AllConfirmedUpTo >= ownEnd));
 
     /// <returns>The sender that the answer belongs to.</returns>
-    private Feed? TryAccept(List<Feed> candidates, in OfferAnswer answer)
+    private BroadcastSender? TryAccept(List<BroadcastSender> candidates, in OfferAnswer answer)
     {
         TimeSpan now = outbox.Now;
-        foreach (Feed sender in candidates)
+        foreach (BroadcastSender sender in candidates)
         {
             if (sender.TryAccept(answer, now))
             {
@@ -183,7 +183,7 @@ internal sealed class BroadcastPusher(
             // Suspicions and the end of the retention give no signal.
             bool keeps = outbox.Own.Start < outbox.Own.End || outbox.Relayed.Start < outbox.Relayed.End;
             TimeSpan due = keeps || outbox.Count > 0 ? now + node.Options.ProbeTimeout : TimeSpan.MaxValue;
-            foreach (Feed sender in routing.Own)
+            foreach (BroadcastSender sender in routing.Own)
             {
                 sender.SetBacklogAside(now);
             }
@@ -206,13 +206,13 @@ internal sealed class BroadcastPusher(
         }
     }
 
-    private void Plan(List<Feed> senders, BroadcastHistory history, TimeSpan now, ref TimeSpan due)
+    private void Plan(List<BroadcastSender> senders, BroadcastHistory history, TimeSpan now, ref TimeSpan due)
     {
         long confirmed = history.End;
         long offered = senders.Count == 0 ? history.End : 0;
-        history.Needed = long.MaxValue;
-        history.Lacked = long.MaxValue;
-        foreach (Feed sender in senders)
+        history.FirstNeeded = long.MaxValue;
+        history.FirstUnconfirmed = long.MaxValue;
+        foreach (BroadcastSender sender in senders)
         {
             Send(sender, sender.Member, now, ref due);
             if (sender.Backlog is { } backlog)
@@ -220,8 +220,8 @@ internal sealed class BroadcastPusher(
                 Send(backlog, sender.Member, now, ref due);
             }
 
-            history.Needed = Math.Min(history.Needed, sender.FindNeeded(now) ?? long.MaxValue);
-            history.Lacked = Math.Min(history.Lacked, sender.Complete);
+            history.FirstNeeded = Math.Min(history.FirstNeeded, sender.FindNeeded(now) ?? long.MaxValue);
+            history.FirstUnconfirmed = Math.Min(history.FirstUnconfirmed, sender.AllConfirmedUpTo);
             offered = Math.Max(offered, sender.Next);
             if (sender.IsStalled(now))
             {
@@ -229,7 +229,7 @@ internal sealed class BroadcastPusher(
             }
             else
             {
-                confirmed = Math.Min(confirmed, sender.Confirmed);
+                confirmed = Math.Min(confirmed, sender.ConfirmedUpTo);
             }
         }
 
@@ -241,7 +241,7 @@ internal sealed class BroadcastPusher(
         }
     }
 
-    private void Send(Feed sender, Member receiver, TimeSpan now, ref TimeSpan due)
+    private void Send(BroadcastSender sender, Member receiver, TimeSpan now, ref TimeSpan due)
     {
         due = TimeSpan.FromTicks(Math.Min(due.Ticks, sender.Send(now, _messages).Ticks));
         if (_messages.Count > 0)

@@ -84,7 +84,7 @@ internal sealed class OfferSupport(NodeContext node, Lock gate)
     /// Treats a member as not supporting offers until it answers one, although it announced support. Used when another program seems to
     /// have taken over its name, address and incarnation.
     /// </summary>
-    public void Doubt(Member member)
+    public void DistrustAnnouncement(Member member)
     {
         _questions[member.Name] = new Question(member);
         _roster = -1;
@@ -94,7 +94,7 @@ internal sealed class OfferSupport(NodeContext node, Lock gate)
     /// Adds an empty offer to <paramref name="outgoing"/> for each member whose support for offers is unknown and whose next test is due.
     /// The tests back off exponentially, and are rate-limited.
     /// </summary>
-    public void Ask(TimeSpan now, FeedSettings settings, List<(Member Receiver, List<byte[]> Messages)> outgoing)
+    public void Ask(TimeSpan now, BroadcastSenderSettings settings, List<(Member Receiver, List<byte[]> Messages)> outgoing)
     {
         if (!_needsGossip || now < _nextRound)
         {

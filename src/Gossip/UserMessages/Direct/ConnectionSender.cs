@@ -14,7 +14,7 @@ internal sealed class ConnectionSender(
     NodeContext node, ITransport transport, StreamCodec codec, Instances instances, Pinger pinger, MemberLinks links)
 {
     private readonly SendMemory _memory = new(node);
-    private readonly AnswerJudge _receipts = new(node, new Acknowledgers(node, transport, codec));
+    private readonly ReceiptReader _receipts = new(node, new ReceiptSupport(node, transport, codec));
     private readonly SlowReceivers _slow = new(node);
 
     /// <summary>Sends a message, and completes when the receiver has accepted it.</summary>
@@ -26,7 +26,7 @@ internal sealed class ConnectionSender(
     /// <param name="cancellationToken">Cancels sending.</param>
     /// <returns>The slots that the receiver grants, if it has told them, and how the message has used its connection.</returns>
     public async Task<(uint? Share, ConnectionUse Use)> SendAsync(
-        NodeAddress destination, ReadOnlyMemory<byte> payload, LaneTurn permit, CancellationToken cancellationToken)
+        NodeAddress destination, ReadOnlyMemory<byte> payload, SendPermit permit, CancellationToken cancellationToken)
     {
         SendMemory.Reservation memory =
             await permit.WaitForAsync(_memory.TakeAsync(destination.EndPoint, payload.Length, cancellationToken));
@@ -51,7 +51,7 @@ internal sealed class ConnectionSender(
     }
 
     private async Task<Outcome> SendOnceAsync(
-        NodeAddress destination, ReadOnlyMemory<byte> payload, LaneTurn permit, ulong gone, CancellationToken cancellationToken)
+        NodeAddress destination, ReadOnlyMemory<byte> payload, SendPermit permit, ulong gone, CancellationToken cancellationToken)
     {
         Receiver receiver = await permit.WaitForAsync(FindAsync(destination, cancellationToken));
         if (receiver.Instance == gone && gone != Instances.None)
@@ -66,7 +66,7 @@ internal sealed class ConnectionSender(
         MessageReceipt receipt = default;
         try
         {
-            receipt = await TransferAsync(connection, receiver, payload, permit.Lane, cancellationToken);
+            receipt = await TransferAsync(connection, receiver, payload, permit.Limiter, cancellationToken);
         }
         finally
         {
@@ -91,7 +91,7 @@ internal sealed class ConnectionSender(
     }
 
     private async Task<MessageReceipt> TransferAsync(
-        MessageConnection connection, Receiver receiver, ReadOnlyMemory<byte> payload, SendLane limiter,
+        MessageConnection connection, Receiver receiver, ReadOnlyMemory<byte> payload, ConnectionLimiter limiter,
         CancellationToken cancellationToken)
     {
         if (receiver.Instance == Instances.None)
@@ -120,7 +120,7 @@ internal sealed class ConnectionSender(
     /// Builds the memberlist-compatible header of a reliable message, which asks for a receipt. It names the receiver only if the
     /// destination is a known member with its name; only then does another node at that address refuse the message.
     /// </summary>
-    private UserMessageHeader PlainHeader(in NodeAddress destination, int length, SendLane limiter) => new(length)
+    private UserMessageHeader PlainHeader(in NodeAddress destination, int length, ConnectionLimiter limiter) => new(length)
     {
         Sender = instances.NameHash,
         Receiver = node.Table.Find(destination)?.Name,
@@ -142,7 +142,7 @@ internal sealed class ConnectionSender(
 
     private Compression ChooseCompression(in NodeAddress destination, ReadOnlySpan<byte> payload)
     {
-        if (!node.Options.EnableCompression || !SendLane.IsLong(payload.Length))
+        if (!node.Options.EnableCompression || !ConnectionLimiter.IsLong(payload.Length))
         {
             return node.Compression;
         }

@@ -1,8 +1,8 @@
 namespace Gossip.UserMessages.Direct;
 
 /// <summary>
-/// A node-wide budget of outgoing connections for reliable messages. Each <see cref="SendLane"/> may always have
-/// <see cref="LaneWidth.Least"/> connections, and takes any beyond those from this budget.
+/// A node-wide budget of outgoing connections for reliable messages. Each <see cref="ConnectionLimiter"/> may always have
+/// <see cref="ConcurrencyLimit.Least"/> connections, and takes any beyond those from this budget.
 /// </summary>
 internal sealed class ExtraConnections
 {

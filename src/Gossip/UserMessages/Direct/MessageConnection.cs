@@ -59,7 +59,7 @@ internal sealed class MessageConnection : IAsyncDisposable
     /// </summary>
     /// <returns><see langword="false"/> if the connection has ended in an orderly way instead.</returns>
     /// <exception cref="TimeoutException">Neither happened in time.</exception>
-    public async ValueTask<bool> HasAnswerAsync(NodeContext node, SendLane limiter, CancellationToken cancellationToken)
+    public async ValueTask<bool> HasAnswerAsync(NodeContext node, ConnectionLimiter limiter, CancellationToken cancellationToken)
     {
         TimeSpan timeout = node.Options.StreamTimeout;
         using var silence = new ReceiptTimeout(limiter, timeout, node.Time, cancellationToken);

@@ -12,7 +12,7 @@ namespace Gossip.UserMessages.Direct;
 /// </summary>
 internal sealed class MessageSender(NodeContext node, PacketMessages packets, ConnectionSender connections, MemberLinks links)
 {
-    private readonly Dictionary<(NodeAddress Destination, bool IsLong), SendLane> _limiters = [];
+    private readonly Dictionary<(NodeAddress Destination, bool IsLong), ConnectionLimiter> _limiters = [];
     private readonly ExtraConnections _extra = new();
 
     /// <exception cref="DeliveryFailedException">The message did not arrive, or it is not certain that it did.</exception>
@@ -56,10 +56,10 @@ internal sealed class MessageSender(NodeContext node, PacketMessages packets, Co
     private async Task SendThroughLimiterAsync(Call call, CancellationToken cancellationToken)
     {
         node.Strand.AssertCurrent();
-        (NodeAddress, bool) key = (call.Destination, SendLane.IsLong(call.Payload.Length));
-        if (!_limiters.TryGetValue(key, out SendLane? limiter))
+        (NodeAddress, bool) key = (call.Destination, ConnectionLimiter.IsLong(call.Payload.Length));
+        if (!_limiters.TryGetValue(key, out ConnectionLimiter? limiter))
         {
-            _limiters[key] = limiter = new SendLane(node.Options.StreamTimeout, _extra, node.Time);
+            _limiters[key] = limiter = new ConnectionLimiter(node.Options.StreamTimeout, _extra, node.Time);
         }
 
         limiter.Calls++;
@@ -68,7 +68,7 @@ internal sealed class MessageSender(NodeContext node, PacketMessages packets, Co
             bool isAccepted = false;
             while (!isAccepted)
             {
-                await using var permit = new LaneTurn(limiter, call.Payload.Length);
+                await using var permit = new SendPermit(limiter, call.Payload.Length);
                 isAccepted = await TrySendWithPermitAsync(permit, call, cancellationToken);
             }
         }
@@ -82,13 +82,13 @@ internal sealed class MessageSender(NodeContext node, PacketMessages packets, Co
     }
 
     /// <returns><see langword="false"/> if the message needs a new permit: a slow reader has had room only for other messages.</returns>
-    private async Task<bool> TrySendWithPermitAsync(LaneTurn permit, Call call, CancellationToken cancellationToken)
+    private async Task<bool> TrySendWithPermitAsync(SendPermit permit, Call call, CancellationToken cancellationToken)
     {
         node.Strand.AssertCurrent();
         (NodeAddress destination, ReadOnlyMemory<byte> payload, long called) = call;
-        SendLane limiter = permit.Lane;
+        ConnectionLimiter limiter = permit.Limiter;
         bool hasWaited = await limiter.EnterAsync(permit, cancellationToken);
-        Transfer? transfer = null;
+        TransferSample? transfer = null;
         try
         {
             node.Diagnostics.Broadcasts.MessageGotTurn(destination, node.Time.GetElapsedTime(called), node.Options.StreamTimeout);
@@ -98,7 +98,7 @@ internal sealed class MessageSender(NodeContext node, PacketMessages packets, Co
             {
                 long began = node.Time.GetTimestamp();
                 (uint? share, ConnectionUse use) = await connections.SendAsync(destination, payload, permit, cancellationToken);
-                transfer = new Transfer(node.Time.GetElapsedTime(began), use, AllowedSlots(destination, share));
+                transfer = new TransferSample(node.Time.GetElapsedTime(began), use, AllowedSlots(destination, share));
             }
         }
         catch (Exception exception)
@@ -110,7 +110,7 @@ internal sealed class MessageSender(NodeContext node, PacketMessages packets, Co
             }
 
             limiter.Failed(payload.Length, exception);
-            if (exception is WireException { Fault: WireFault.InboxFull } && limiter.IsMoving)
+            if (exception is WireException { Fault: WireFault.InboxFull } && limiter.IsMakingProgress)
             {
                 return false;
             }
@@ -130,11 +130,11 @@ internal sealed class MessageSender(NodeContext node, PacketMessages packets, Co
     {
         if (share is { } slots)
         {
-            return (int)Math.Min(slots, LaneWidth.Most);
+            return (int)Math.Min(slots, ConcurrencyLimit.Most);
         }
 
         bool isMemberlist = node.Table.FindAt(destination) is { } member && !links.IsGossip(member);
-        return isMemberlist ? LaneWidth.MostOfMemberlist : LaneWidth.Least;
+        return isMemberlist ? ConcurrencyLimit.MostOfMemberlist : ConcurrencyLimit.Least;
     }
 
     /// <summary>

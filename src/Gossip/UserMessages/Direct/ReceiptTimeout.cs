@@ -5,16 +5,16 @@ namespace Gossip.UserMessages.Direct;
 /// <summary>
 /// Provides the cancellation token that ends the wait for a reliable message's receipt. A message that is written may still lie in this
 /// machine's socket, behind others to the same destination. So the token is cancelled only when the destination has accepted no message of
-/// the same <see cref="SendLane"/> for a whole timeout.
+/// the same <see cref="ConnectionLimiter"/> for a whole timeout.
 /// </summary>
 internal sealed class ReceiptTimeout : IDisposable
 {
     private readonly CancellationTokenSource _source;
-    private readonly SendLane _limiter;
+    private readonly ConnectionLimiter _limiter;
     private readonly TimeSpan _timeout;
     private readonly ITimer _timer;
 
-    public ReceiptTimeout(SendLane limiter, TimeSpan timeout, TimeProvider time, CancellationToken cancellationToken)
+    public ReceiptTimeout(ConnectionLimiter limiter, TimeSpan timeout, TimeProvider time, CancellationToken cancellationToken)
     {
         _source = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         _limiter = limiter;

@@ -16,7 +16,7 @@ internal sealed class StreamShares(GossipOptions options)
     /// </summary>
     private readonly int _slots = (int)Math.Min(
         Math.Min(Math.Min(options.Limits.MaximumStreams, HandshakesOf(options)) / 4, options.Limits.MaximumStreamsOfOneSource / 2),
-        options.Limits.MaximumStreamMemory / 2 / SendLane.BytesOfPlace);
+        options.Limits.MaximumStreamMemory / 2 / ConnectionLimiter.BytesPerSlot);
 
     /// <summary>
     /// When each sender last sent a short, or a long, message. The slots are divided by the number of entries. With more entries than
@@ -40,7 +40,7 @@ internal sealed class StreamShares(GossipOptions options)
             Sweep(now);
         }
 
-        (uint, bool) flow = (sender, SendLane.IsLong(length));
+        (uint, bool) flow = (sender, ConnectionLimiter.IsLong(length));
         if (_lastHeard.Count <= _slots || _lastHeard.ContainsKey(flow))
         {
             _lastHeard[flow] = now;

@@ -16,7 +16,7 @@ internal sealed class MessageReceiver
     private readonly BroadcastQueue _broadcasts;
     private readonly GossipOptions _options;
     private readonly NodeDiagnostics _diagnostics;
-    private readonly WaitingSpell _waiting;
+    private readonly BackpressurePeriod _waiting;
 
     /// <summary>
     /// The messages from packets that wait for the application's relay policy to decide whether to deliver, relay or discard them. The
@@ -34,7 +34,7 @@ internal sealed class MessageReceiver
         _broadcasts = broadcasts;
         _options = options;
         _diagnostics = diagnostics;
-        _waiting = new WaitingSpell(options.ProbeTimeout);
+        _waiting = new BackpressurePeriod(options.ProbeTimeout);
         inbox.Changed += Count;
     }
 

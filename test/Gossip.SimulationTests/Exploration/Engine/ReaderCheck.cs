@@ -24,7 +24,7 @@ internal sealed class ReaderCheck(VirtualCluster cluster, ExplorationPlan plan, 
 
     public void Check()
     {
-        if (plan.OptionsOf(0).MessageRelay is null && _members.Length > Feeds.MostReceivers + 1)
+        if (plan.OptionsOf(0).MessageRelay is null && _members.Length > BroadcastRouting.MostReceivers + 1)
         {
             return;
         }

@@ -101,7 +101,7 @@ public sealed class AcknowledgementTests
         using VirtualCluster cluster = Joined(1);
         InMemoryTransport transport = cluster.Network.CreateTransport();
         new PlayedReceiver(cluster, program: null) { EndsAfterOffer = true }.Listen(transport);
-        byte[] takesAllSlots = new byte[LaneWidth.Least * SendLane.BytesOfPlace];
+        byte[] takesAllSlots = new byte[ConcurrencyLimit.Least * ConnectionLimiter.BytesPerSlot];
         var stranger = new NodeAddress("", transport.EndPoint);
 
         Cluster sender = cluster.Nodes[0].Cluster;

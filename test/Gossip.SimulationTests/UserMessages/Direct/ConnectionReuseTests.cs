@@ -16,7 +16,7 @@ namespace Gossip.SimulationTests.UserMessages.Direct;
 public sealed class ConnectionReuseTests(bool hasKey) : IDisposable
 {
     /// <summary>Takes all slots of a connection limiter, so that one message is in flight.</summary>
-    private static readonly byte[] s_filling = new byte[LaneWidth.Least * SendLane.BytesOfPlace];
+    private static readonly byte[] s_filling = new byte[ConcurrencyLimit.Least * ConnectionLimiter.BytesPerSlot];
     private static readonly byte[] s_long = Noise(17_000);
 
     private readonly RecordedLog _log = new();
@@ -31,7 +31,7 @@ public sealed class ConnectionReuseTests(bool hasKey) : IDisposable
 
         long connections = ConnectionsOf(cluster, count: 1000, s_long);
 
-        Assert.That(connections, Is.InRange(LaneWidth.Least, LaneWidth.MostBytes / s_long.Length));
+        Assert.That(connections, Is.InRange(ConcurrencyLimit.Least, ConcurrencyLimit.MostBytes / s_long.Length));
         cluster.Advance(30.Seconds());
         Assert.That(received.Skip(1).Count(message => message.Payload.Span.SequenceEqual(s_long)), Is.EqualTo(1000));
         Assert.That(_log.Entries.Where(entry => entry.Level >= LogLevel.Warning), Is.Empty);
@@ -43,7 +43,7 @@ public sealed class ConnectionReuseTests(bool hasKey) : IDisposable
         using VirtualCluster cluster = Start(new());
         using var measured = MetricRecorder.OfMeter("Gossip", cluster.Nodes[1].Name);
         Task[] sends = Burst(cluster, 100, s_long);
-        Assert.That(cluster.RunUntil(() => measured.Sum("gossip.stream.active") >= LaneWidth.Least, Enough));
+        Assert.That(cluster.RunUntil(() => measured.Sum("gossip.stream.active") >= ConcurrencyLimit.Least, Enough));
 
         AssertAllSucceed(cluster, sends);
         cluster.Advance(30.Milliseconds());
@@ -78,7 +78,7 @@ public sealed class ConnectionReuseTests(bool hasKey) : IDisposable
     {
         using VirtualCluster cluster = Start(new());
         using var cancellation = new CancellationTokenSource();
-        Task[] earlier = Burst(cluster, LaneWidth.Least, s_long);
+        Task[] earlier = Burst(cluster, ConcurrencyLimit.Least, s_long);
         Task[] cancelled = Burst(cluster, 1, s_long, cancellation.Token);
         Task[] later = Burst(cluster, 100, s_long);
         AssertAllSucceed(cluster, earlier);

@@ -40,7 +40,7 @@ public sealed class DistantBurstTests(bool hasKey)
 
         AssertAllSucceed(cluster, Burst(cluster, cluster.Nodes[1], 1600));
 
-        TimeSpan narrow = 1600 / LaneWidth.Least * 240.Milliseconds();
+        TimeSpan narrow = 1600 / ConcurrencyLimit.Least * 240.Milliseconds();
         Assert.That(cluster.Elapsed - began, Is.LessThan(narrow / 5));
     }
 

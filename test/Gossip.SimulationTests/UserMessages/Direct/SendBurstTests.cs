@@ -22,7 +22,7 @@ public sealed class SendBurstTests(bool isLinked, bool hasKey)
     [Test]
     public void Each_message_of_a_burst_arrives_once([Values(4, 2000, 17_000)] int length)
     {
-        using VirtualCluster cluster = Start(new() { MaximumStreams = 4 * LaneWidth.Least });
+        using VirtualCluster cluster = Start(new() { MaximumStreams = 4 * ConcurrencyLimit.Least });
         List<UserMessage> received = cluster.Read(cluster.Nodes[1]);
         long before = cluster.Network.Statistics.Connections;
 
@@ -31,7 +31,7 @@ public sealed class SendBurstTests(bool isLinked, bool hasKey)
         AssertAllSucceed(cluster, sends);
         Assert.That(received.Select(NumberOf).Order(), Is.EqualTo(Enumerable.Range(0, Count)));
         long connections = cluster.Network.Statistics.Connections - before;
-        Assert.That(connections, isLinked && length < 16_384 ? Is.Zero : Is.InRange(LaneWidth.Least, 3 * LaneWidth.Least));
+        Assert.That(connections, isLinked && length < 16_384 ? Is.Zero : Is.InRange(ConcurrencyLimit.Least, 3 * ConcurrencyLimit.Least));
     }
 
     [Test]
@@ -123,7 +123,7 @@ public sealed class SendBurstTests(bool isLinked, bool hasKey)
 
         AssertAllSucceed(cluster, Burst(cluster, 1));
 
-        Assert.That(longOnes.Count(send => send.IsCompleted), Is.LessThanOrEqualTo(LaneWidth.Least));
+        Assert.That(longOnes.Count(send => send.IsCompleted), Is.LessThanOrEqualTo(ConcurrencyLimit.Least));
     }
 
     [Test]

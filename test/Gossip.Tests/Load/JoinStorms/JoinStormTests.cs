@@ -66,7 +66,7 @@ public sealed class JoinStormTests
     [TestCase("arrive:33 join:0 together:99 wait:970 arrive:1", ExpectedResult = 30)]
     [TestCase("arrive:33 join:0 wait:100 notice", ExpectedResult = null)]
     public int? A_batch_notice_is_due_after_a_quiet_step_or_after_ten_steps(string facts) =>
-        After(facts).OfferDue is { } due ? (int)Math.Round(_time.GetElapsedTime(_time.GetTimestamp(), due).TotalMilliseconds) : null;
+        After(facts).BatchNoticeDue is { } due ? (int)Math.Round(_time.GetElapsedTime(_time.GetTimestamp(), due).TotalMilliseconds) : null;
 
     [TestCase("AwaitingSeed", true, true)]
     [TestCase("FetchingBatch", true, true)]
@@ -79,7 +79,7 @@ public sealed class JoinStormTests
     {
         StormState state = Enum.Parse<StormState>(name);
 
-        Assert.That((state.WithholdsArrivals(), state.ExpectsBatch()), Is.EqualTo((withholds, expectsBatch)));
+        Assert.That((state.WithholdsArrivals(), state.ExpectsUpdateBatch()), Is.EqualTo((withholds, expectsBatch)));
     }
 
     [TestCase(32, 1, true, ExpectedResult = 0)]
@@ -134,7 +134,7 @@ public sealed class JoinStormTests
             "accusations" => () => storm.NoteAccusation(number),
             "join" => () => storm.NoteJoin(duration),
             "return" => () => storm.NoteReturn(number),
-            "notice" => storm.NoteOffer,
+            "notice" => storm.NoteBatchNotice,
             "fetch" => () => storm.NoteFetchBegan(isBatch: true),
             "fetched" => () => storm.NoteFetchEnded(duration),
             "seed" => () => storm.NoteSeed(new Member("seed", new IPEndPoint(IPAddress.Loopback, 1))),

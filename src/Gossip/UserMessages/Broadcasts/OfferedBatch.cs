@@ -1,0 +1,108 @@
+namespace Gossip.UserMessages.Broadcasts;
+
+/// <summary>
+/// A group of up to 64 broadcasts whose ids are offered to one member in one packet, with the state of their retransmission. The
+/// <see cref="BroadcastSender"/> keeps it until the member lacks none of them.
+/// </summary>
+internal sealed class OfferedBatch(ulong token, long start, List<KeptBroadcast> broadcasts)
+{
+    public ulong Token => token;
+
+    public long Start => start;
+
+    public List<KeptBroadcast> Broadcasts => broadcasts;
+
+    /// <summary>
+    /// A bit mask of the broadcasts in this batch whose payloads are to be sent to the member next. Bit 0 is the first broadcast.
+    /// </summary>
+    public ulong Wanted { get; set; }
+
+    /// <summary>
+    /// The end index of the <see cref="ReplacementLog"/> when the member last asked for broadcasts of this batch. Before one is sent again,
+    /// it must have been compared with the newer broadcasts up to that index, which may have replaced it.
+    /// </summary>
+    public long ReplacementsWhenAsked { get; set; }
+
+    /// <summary>
+    /// The index in this batch at which the next transmission of payloads begins. It rotates, so that a broadcast that never arrives does
+    /// not hold up the others.
+    /// </summary>
+    public int FirstToPush { get; set; }
+
+    public int FewestLacking { get; set; } = int.MaxValue;
+
+    /// <summary>
+    /// The bytes of payloads and offer entries in this batch's latest transmission. They count against the send window until the member
+    /// answers.
+    /// </summary>
+    public int Bytes { get; set; }
+
+    public bool IsUnanswered { get; set; }
+
+    public TimeSpan Pushed { get; set; }
+
+    public TimeSpan Offered { get; set; }
+
+    /// <summary>When the batch was created, or the member last reported that it lacks fewer of its broadcasts than before.</summary>
+    public TimeSpan Progressed { get; set; }
+
+    public TimeSpan Due { get; set; }
+
+    /// <summary>
+    /// Applies the member's answer: marks each broadcast whose bit is not set in <paramref name="lacking"/> as acknowledged.
+    /// </summary>
+    /// <returns>The bits of the broadcasts that the member still needs.</returns>
+    public ulong Confirm(ulong lacking)
+    {
+        ulong needed = 0;
+        for (int i = 0; i < broadcasts.Count; i++)
+        {
+            if ((lacking & (1UL << i)) == 0)
+            {
+                broadcasts[i].IsConfirmed = true;
+            }
+            else if (!broadcasts[i].IsWithdrawn)
+            {
+                needed |= 1UL << i;
+            }
+        }
+
+        return needed;
+    }
+
+    /// <summary>
+    /// Whether the broadcasts that the member has asked for may be sent now, because none of them still has to be compared with newer
+    /// broadcasts that may have replaced it.
+    /// </summary>
+    public bool IsCleared()
+    {
+        for (int i = 0; i < broadcasts.Count; i++)
+        {
+            if (IsWanted(i) && StatusOf(i) != ReplacementStatus.Cleared)
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
+    /// <summary>
+    /// Requests a check for a newer replacement, for each broadcast that the member has asked for and that needs one. A check that is
+    /// pending is not requested again.
+    /// </summary>
+    public void RequestComparisons(ReplacementLog replacements)
+    {
+        for (int i = 0; i < broadcasts.Count; i++)
+        {
+            if (IsWanted(i) && StatusOf(i) == ReplacementStatus.NeedsComparison)
+            {
+                replacements.RequestComparison(broadcasts[i]);
+            }
+        }
+    }
+
+    private bool IsWanted(int index) => (Wanted & (1UL << index)) != 0;
+
+    private ReplacementStatus StatusOf(int index) => ReplacementLog.StatusOf(broadcasts[index], ReplacementsWhenAsked);
+}
