@@ -285,7 +285,7 @@ public enum BroadcastOutcome
     /// <summary>
     /// Its receivers have confirmed it, apart from any that stayed silent for <see cref="GossipOptions.ProbeTimeout"/>; those get it by
     /// repair. If members need gossip, it was also gossiped <see cref="GossipOptions.RetransmitMultiplier"/> × ⌈log10(n + 1)⌉ times.
-    /// While a member is catching up on more than 24 MiB of earlier broadcasts, this outcome waits for that member.
+    /// While a member is catching up on about 24 MiB of earlier broadcasts, this outcome waits for that member.
     /// </summary>
     Sent,
 

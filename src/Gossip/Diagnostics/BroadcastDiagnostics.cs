@@ -163,7 +163,7 @@ internal sealed partial class BroadcastDiagnostics(ILogger logger, LogThrottle t
     private partial void BroadcastsUnconfirmed(IPEndPoint address, LeftOut leftOut);
 
     [LoggerMessage(67, LogLevel.Warning, "Member {Member} has been slowing this node's broadcasts for {Wait}, because it is far behind "
-        + "and would otherwise miss some. Check its network for lost packets, or send less{LeftOut}")]
+        + "and could otherwise miss some. Check its network for lost packets, or send less{LeftOut}")]
     private partial void MemberIsCatchingUp(string member, RoundedTime wait, LeftOut leftOut);
 
     [LoggerMessage(98, LogLevel.Warning, "Dropped {Count} broadcasts, because GossipInterval and ProbeInterval are zero, and no packet "

@@ -59,7 +59,7 @@ internal sealed class BroadcastBackpressure
     public TimeSpan MoveWindow(List<BroadcastSender> senders, TimeSpan now)
     {
         BroadcastSender? slowest = FindFurthestBehind(senders, now);
-        _windowEnd = slowest is null ? long.MaxValue : slowest.History.OffsetFrom(slowest.AllConfirmedUpTo) + WindowBytes;
+        _windowEnd = slowest is null ? long.MaxValue : FindWindowEnd(slowest);
         while (Count > 0 && _waiting.Peek().Broadcast.Offset < _windowEnd)
         {
             AnswerOldest();
@@ -91,6 +91,17 @@ internal sealed class BroadcastBackpressure
         }
 
         return slowest;
+    }
+
+    /// <summary>
+    /// Returns the offset from which callers wait for a member. The open calls count against the window, because all of them return
+    /// together if that member falls silent. With thousands of open calls, they would otherwise overflow the history immediately.
+    /// </summary>
+    private long FindWindowEnd(BroadcastSender slowest)
+    {
+        BroadcastHistory history = slowest.History;
+        long openBytes = history.PushingBytes + Bytes;
+        return history.OffsetFrom(slowest.AllConfirmedUpTo) + Math.Max(BroadcastHistory.MostBytes, WindowBytes - openBytes);
     }
 
     private void AnswerOldest()

@@ -42,6 +42,9 @@ internal sealed class BroadcastHistory(TimeSpan retention)
     /// </summary>
     private long _released;
 
+    /// <summary>No entry before this position has a payload, because each was freed, replaced or pruned.</summary>
+    private long _firstPayload;
+
     public TimeSpan Retention => retention;
 
     /// <summary>The position (sequence number) of the oldest broadcast that is still in the log.</summary>
@@ -64,6 +67,9 @@ internal sealed class BroadcastHistory(TimeSpan retention)
 
     /// <summary>How many bytes the log holds beyond its usual limit, <see cref="MostBytes"/>, because a member is behind.</summary>
     public long ExtraBytes => Math.Max(0, _bytes - MostBytes);
+
+    /// <summary>The total size of the broadcasts that still wait for acknowledgements, in bytes.</summary>
+    public long PushingBytes { get; private set; }
 
     /// <summary>
     /// The position from which the outbox next looks for acknowledged broadcasts whose random gossip can be stopped early. Earlier ones
@@ -111,17 +117,18 @@ internal sealed class BroadcastHistory(TimeSpan retention)
         broadcast.Position = End++;
         broadcast.Offset = _nextOffset;
         _nextOffset += broadcast.Size;
+        PushingBytes += broadcast.Size;
         broadcast.Pushing = Pushing.AddLast(broadcast);
         _ring[broadcast.Position % _ring.Length] = broadcast;
     }
 
     /// <summary>
-    /// Returns the byte offset in the log of the first broadcast at or after a position whose payload has not been freed, or the offset of
-    /// the log's end if there is none.
+    /// Returns the byte offset in the log of a position, or of the oldest broadcast with a payload if that is later. Nothing is gained by
+    /// waiting for a member that is behind on broadcasts which were freed or replaced.
     /// </summary>
     public long OffsetFrom(long position)
     {
-        long kept = Math.Max(position, _released);
+        long kept = Math.Max(position, _firstPayload);
         return kept < End ? this[kept].Offset : _nextOffset;
     }
 
@@ -136,6 +143,7 @@ internal sealed class BroadcastHistory(TimeSpan retention)
             Pushing.Remove(place);
             broadcast.Pushing = null;
             broadcast.KeptSince = now;
+            PushingBytes -= broadcast.Size;
             _bytes += broadcast.Size;
         }
     }
@@ -169,6 +177,12 @@ internal sealed class BroadcastHistory(TimeSpan retention)
             release(oldest);
             Debug.Assert(oldest.Pushing is null, "No caller waits for a removed broadcast.");
             _bytes -= oldest.Size;
+        }
+
+        _firstPayload = Math.Max(_firstPayload, _released);
+        while (_firstPayload < End && this[_firstPayload].Message is null)
+        {
+            _firstPayload++;
         }
 
         while (Start < _released && (Start < FirstNeeded || _released - Start > MostGone))

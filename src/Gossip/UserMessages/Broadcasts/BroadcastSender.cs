@@ -42,11 +42,20 @@ internal sealed class BroadcastSender(Member member, BroadcastHistory history, B
 
     private readonly List<OfferedBatch> _batches = [];
     private readonly SendWindow _window = new(settings.ProbeTimeout);
+
+    /// <summary>
+    /// For a backlog sender, the ranges of positions that it need not offer. The member has acknowledged them to the main sender between
+    /// two times at which it fell behind.
+    /// </summary>
+    private readonly Queue<(long From, long To)> _acknowledged = [];
+
     private TimeSpan? _lastAnswer;
     private TimeSpan? _lastBusy;
-    private TimeSpan? _lastProgress;
     private TimeSpan? _joined;
     private long _end = long.MaxValue;
+
+    /// <summary>When the member last asked for broadcasts or took some. An offer of ids that it has from relays is no progress.</summary>
+    private TimeSpan? _lastProgress;
 
     public Member Member { get; set; } = member;
 
@@ -97,6 +106,9 @@ internal sealed class BroadcastSender(Member member, BroadcastHistory history, B
 
     private long End => Math.Min(_end, history.End);
 
+    /// <summary>The position of the oldest broadcast that still waits for acknowledgements, or the history's end.</summary>
+    private long FirstAwaited => history.Pushing.First?.Value.Position ?? history.End;
+
     /// <summary>
     /// Queues an empty offer if the member has not answered for ten probe timeouts while broadcasts are kept. The answer says how long it
     /// has been a member, which is the only way to notice a quick restart.
@@ -118,12 +130,14 @@ internal sealed class BroadcastSender(Member member, BroadcastHistory history, B
 
     /// <summary>
     /// Returns the time until which the member counts as catching up, so that the callers of new broadcasts may be slowed for it. It is
-    /// catching up if it has lately acknowledged broadcasts, and more are waiting to be offered. That can hold even while one late batch
-    /// makes it <see cref="IsStalled"/>. A member that lacks only broadcasts that are too long for its network path is not catching up.
+    /// catching up if it has lately taken broadcasts from this node, and has yet to be offered some whose calls no longer wait for it. That
+    /// can hold even while one late batch makes it <see cref="IsStalled"/>. A member that gets everything from relays is not catching up,
+    /// and nor is one that lacks only broadcasts that are too long for its network path.
     /// </summary>
     public TimeSpan FindEndOfCatchingUp()
     {
-        TimeSpan own = Next < End && _lastProgress is { } progress ? progress + _window.Patience : TimeSpan.MinValue;
+        bool isBehind = Next < Math.Min(End, FirstAwaited);
+        TimeSpan own = isBehind && _lastProgress is { } progress ? progress + _window.Patience : TimeSpan.MinValue;
         TimeSpan backlog = Backlog?.FindEndOfCatchingUp() ?? TimeSpan.MinValue;
         return own > backlog ? own : backlog;
     }
@@ -157,10 +171,11 @@ internal sealed class BroadcastSender(Member member, BroadcastHistory history, B
             Backlog = null;
         }
 
-        long awaited = history.Pushing.First?.Value.Position ?? history.End;
+        long awaited = FirstAwaited;
         bool answers = _joined is not null && !IsStalled(now);
         if (answers && awaited - Math.Max(Next, history.Start) > settings.BatchLength)
         {
+            Backlog?._acknowledged.Enqueue((Backlog._end, ConfirmedUpTo));
             Backlog ??= new BroadcastSender(Member, history, settings, repairsEarlier) { Next = ConfirmedUpTo, _joined = _joined };
             Backlog._end = awaited;
             Backlog._lastProgress = _lastProgress;
@@ -280,7 +295,10 @@ internal sealed class BroadcastSender(Member member, BroadcastHistory history, B
         if (lacking == 0)
         {
             _batches.Remove(batch);
-            _lastProgress = now;
+            if (batch.Wanted != 0)
+            {
+                _lastProgress = now;
+            }
         }
         else if (BitOperations.PopCount(lacking) < batch.FewestLacking)
         {
@@ -328,7 +346,7 @@ internal sealed class BroadcastSender(Member member, BroadcastHistory history, B
         }
 
         ulong wanted = 0;
-        for (Next = Math.Max(Next, history.Start); Next < End && room > 0 && broadcasts.Count < settings.BatchLength; Next++)
+        for (MoveTo(Math.Max(Next, history.Start)); Next < End && room > 0 && broadcasts.Count < settings.BatchLength; MoveTo(Next + 1))
         {
             KeptBroadcast broadcast = history[Next];
             if (broadcast.IsWithdrawn || Member.ListedEndPoint.Equals(broadcast.Source))
@@ -348,6 +366,16 @@ internal sealed class BroadcastSender(Member member, BroadcastHistory history, B
         return broadcasts.Count == 0
             ? null
             : new OfferedBatch(settings.NextToken(), broadcasts[0].Position, broadcasts) { Wanted = wanted, Progressed = now };
+    }
+
+    /// <summary>Sets the next position to offer, beyond any range that the member has already acknowledged.</summary>
+    private void MoveTo(long position)
+    {
+        Next = position;
+        while (_acknowledged.Count > 0 && _acknowledged.Peek().From <= Next)
+        {
+            Next = Math.Max(Next, _acknowledged.Dequeue().To);
+        }
     }
 
     private void Push(OfferedBatch batch, int room, TimeSpan now, List<byte[]> messages)

@@ -30,6 +30,9 @@ internal sealed class HeavyTraffic
     /// <summary>The number of calls that have begun.</summary>
     public int Count { get; private set; }
 
+    /// <summary>The number of broadcast keys that the calls use in turn, or 0 for none.</summary>
+    public int Keys { get; set; }
+
     public int OpenCalls => Count - _outcomes.Count;
 
     /// <summary>Starts callers, each of which awaits one broadcast after another.</summary>
@@ -92,7 +95,7 @@ internal sealed class HeavyTraffic
     {
         byte[] message = new byte[Length];
         BitConverter.TryWriteBytes(message, Count++);
-        _outcomes.Add(await _sender.Cluster.Broadcasts.Enqueue(message));
+        _outcomes.Add(await _sender.Cluster.Broadcasts.Enqueue(message, Keys == 0 ? null : $"{Count % Keys}"));
     }
 
     private async Task ReadAsync(VirtualNode member, HashSet<int> numbers, CancellationToken cancellationToken)

@@ -72,6 +72,36 @@ public sealed class MemberBehindTests : IDisposable
     }
 
     [Test]
+    public void Calls_do_not_wait_for_a_member_that_has_got_everything_from_a_relay()
+    {
+        Start(options => options with { MessageRelay = new RelayOnce() });
+        var distant = new LinkConditions { Latency = LatencyDistribution.Constant(TimeSpan.FromMilliseconds(200)) };
+        _cluster.Network.SetLink(Sender.Transport, Last.Transport, distant);
+        _traffic.Start(callers: 100, rate: 15_000);
+        using (_cluster.Network.Divide([Sender.Transport], [Last.Transport]))
+        {
+            _cluster.Advance(3.Seconds());
+        }
+
+        _cluster.Advance(3.Seconds());
+
+        Assert.That(_cluster.RunUntil(() => Outbox.Backpressure.Count > 0, 5.Seconds()), Is.False);
+        Assert.That(_traffic.Finish(), Is.Null);
+    }
+
+    [Test]
+    public void Calls_do_not_wait_for_a_member_that_is_behind_on_replaced_broadcasts()
+    {
+        Start();
+        SetLastLine(new LinkConditions { Latency = LatencyDistribution.Constant(TimeSpan.FromMilliseconds(10)), PacketLoss = 0.3 });
+        _traffic.Keys = 3000;
+        _traffic.Start(callers: 100);
+
+        Assert.That(_cluster.RunUntil(() => _traffic.Count > 100_000 || Outbox.Backpressure.Count > 0, Enough));
+        Assert.That(Outbox.Backpressure.Count, Is.Zero);
+    }
+
+    [Test]
     public void A_paused_member_misses_nothing_of_a_sender_at_full_speed()
     {
         Start();
