@@ -26,7 +26,7 @@ internal sealed class AccessCodeTests
         await using Site first = await Site.StartAsync(new MadeUpNode(3) { Keyring = new Keyring(Key) }, "Production");
         await using Site second = await Site.StartAsync(new MadeUpNode(3) { Keyring = keyring }, "Production");
 
-        Assert.That((await second.GetAsync(query: await CodeAsync(first))).Status, Is.EqualTo(status));
+        Assert.That((await second.GetAsync(query: await first.FindCodeAsync())).Status, Is.EqualTo(status));
     }
 
     [Test]
@@ -34,7 +34,7 @@ internal sealed class AccessCodeTests
     {
         await using Site first = await Site.StartAsync(new MadeUpNode(3), "Production");
         await using Site second = await Site.StartAsync(new MadeUpNode(3), "Production");
-        string code = await CodeAsync(first);
+        string code = await first.FindCodeAsync();
 
         Assert.That(((await first.GetAsync(query: code)).Status, (await second.GetAsync(query: code)).Status), Is.EqualTo((200, 403)));
     }
@@ -44,7 +44,7 @@ internal sealed class AccessCodeTests
     {
         var keyring = new Keyring(Key);
         await using Site site = await Site.StartAsync(new MadeUpNode(3) { Keyring = keyring }, "Production");
-        string code = await CodeAsync(site);
+        string code = await site.FindCodeAsync();
         byte[] next = Keyring.GenerateKey();
         keyring.Add(next);
         keyring.Use(next);
@@ -61,14 +61,14 @@ internal sealed class AccessCodeTests
         var time = new FakeTimeProvider();
         await using Site site = await Site.StartAsync(
             new MadeUpNode(3) { Keyring = new Keyring(Key) }, "Production", services: services => services.AddSingleton<TimeProvider>(time));
-        string code = await CodeAsync(site);
+        string code = await site.FindCodeAsync();
 
         time.Advance(TimeSpan.FromDays(1));
         Assert.That((await site.GetAsync(query: code)).Status, Is.EqualTo(200));
 
         time.Advance(TimeSpan.FromDays(1));
         Assert.That((await site.GetAsync(query: code)).Status, Is.EqualTo(403));
-        Assert.That((await site.GetAsync(query: await CodeAsync(site))).Status, Is.EqualTo(200));
+        Assert.That((await site.GetAsync(query: await site.FindCodeAsync())).Status, Is.EqualTo(200));
     }
 
     [Test]
@@ -81,12 +81,6 @@ internal sealed class AccessCodeTests
             "Production",
             services: services => services.AddGossip(hosts.Quick("a")).Configure(options => options.Keyring = new Keyring(Key)).ConfigureHosting(hosting => hosting.ClusterName = "orders"));
 
-        Assert.That((await site.GetAsync(accept: "application/json", query: await CodeAsync(madeUp))).Body, Does.Contain("\"cluster\":\"orders\""));
-    }
-
-    private static async Task<string> CodeAsync(Site site)
-    {
-        await site.GetAsync();
-        return site.Log.Entries.Last(entry => entry.Id == 120).Text.Split(' ').Single(word => word.StartsWith("?code=", StringComparison.Ordinal));
+        Assert.That((await site.GetAsync(accept: "application/json", query: await madeUp.FindCodeAsync())).Body, Does.Contain("\"cluster\":\"orders\""));
     }
 }

@@ -57,14 +57,42 @@ internal sealed class AdmissionTests
     public async Task The_code_from_the_log_opens_the_page_on_the_same_machine_only(string? from, bool isOpen)
     {
         await using Site site = await Site.StartAsync(new MadeUpNode(3), "Production");
-        await site.GetAsync();
-        string query = site.Log.Entries.Single(entry => entry.Id == 120).Text.Split(' ').Single(word => word.StartsWith("?code=", StringComparison.Ordinal));
+        string query = await site.FindCodeAsync();
 
         Assert.That((await site.GetAsync(from, query: query)).Status, Is.EqualTo(isOpen ? 200 : 403));
         Assert.That((await site.GetAsync(from, query: "?code=")).Status, Is.EqualTo(403));
         Assert.That((await site.GetAsync(from, query: $"{query}0")).Status, Is.EqualTo(403));
         Assert.That((await site.GetAsync(from, query: query[..^1])).Status, Is.EqualTo(403));
         Assert.That((await site.GetAsync(from)).Status, Is.EqualTo(403), "each request needs the code");
+    }
+
+    [TestCase("X-Forwarded-For", "127.0.0.1")]
+    [TestCase("X-Real-IP", "127.0.0.1")]
+    [TestCase("Forwarded", "for=127.0.0.1")]
+    [TestCase("Host", "localhost")]
+    public async Task No_header_makes_a_request_local(string header, string value)
+    {
+        await using Site site = await Site.StartAsync(new MadeUpNode(3), "Production");
+        string query = await site.FindCodeAsync();
+
+        Assert.That((await site.SendAsync("127.0.0.1", query, header, value)).StatusCode, Is.EqualTo(200));
+        Assert.That((await site.SendAsync("192.0.2.7", query, header, value)).StatusCode, Is.EqualTo(403));
+    }
+
+    [Test]
+    public async Task No_cache_or_other_site_gets_an_answer_or_its_address(
+        [Values("text/html", "application/json")] string accept, [Values("Development", "Production")] string environment)
+    {
+        await using Site site = await Site.StartAsync(new MadeUpNode(3), environment);
+
+        IHeaderDictionary headers = (await site.SendAsync("127.0.0.1", "", "Accept", accept)).Headers;
+
+        Assert.That($"{headers.CacheControl}", Is.EqualTo("no-store"));
+        Assert.That($"{headers["Referrer-Policy"]}", Is.EqualTo("no-referrer"));
+        Assert.That($"{headers["Cross-Origin-Resource-Policy"]}", Is.EqualTo("same-origin"));
+        Assert.That($"{headers.XContentTypeOptions}", Is.EqualTo("nosniff"));
+        Assert.That($"{headers.ContentSecurityPolicy}", Does.Contain("frame-ancestors 'none'"));
+        Assert.That(headers.AccessControlAllowOrigin, Is.Empty);
     }
 
     [TestCase("operator", 200)]

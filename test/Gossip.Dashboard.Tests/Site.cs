@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Hosting.Server.Features;
+using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.TestHost;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
@@ -69,16 +70,30 @@ internal sealed class Site(WebApplication app, RecordedLog log) : IAsyncDisposab
     /// <param name="query">The end of the address.</param>
     public async Task<(int Status, string ContentType, string Policy, string Body)> GetAsync(string? from = "127.0.0.1", string accept = "text/html", string query = "")
     {
-        Microsoft.AspNetCore.Http.HttpContext answer = await app.GetTestServer().SendAsync(context =>
+        HttpResponse answer = await SendAsync(from, query, "Accept", accept);
+        using var body = new StreamReader(answer.Body);
+        return (answer.StatusCode, $"{answer.ContentType}", $"{answer.Headers.ContentSecurityPolicy}", await body.ReadToEndAsync());
+    }
+
+    /// <summary>Sends a request with one header directly.</summary>
+    public async Task<HttpResponse> SendAsync(string? from, string query, string header, string value)
+    {
+        HttpContext answer = await app.GetTestServer().SendAsync(context =>
         {
             context.Request.Method = "GET";
             context.Request.Path = "/cluster";
             context.Request.QueryString = new(query);
-            context.Request.Headers.Accept = accept;
+            context.Request.Headers[header] = value;
             context.Connection.RemoteIpAddress = from is null ? null : IPAddress.Parse(from);
         });
-        using var body = new StreamReader(answer.Response.Body);
-        return (answer.Response.StatusCode, $"{answer.Response.ContentType}", $"{answer.Response.Headers.ContentSecurityPolicy}", await body.ReadToEndAsync());
+        return answer.Response;
+    }
+
+    /// <summary>Lets the page refuse a request, and returns the query with the code that the log has for it.</summary>
+    public async Task<string> FindCodeAsync()
+    {
+        await GetAsync();
+        return log.Entries.Last(entry => entry.Id == 120).Text.Split(' ').Single(word => word.StartsWith("?code=", StringComparison.Ordinal));
     }
 
     /// <inheritdoc />

@@ -2,6 +2,8 @@ using System.Runtime.Versioning;
 using System.Text;
 using System.Text.RegularExpressions;
 using System.Xml.Linq;
+using Gossip.AspNetCore.Circuits;
+using Gossip.AspNetCore.Tests.Forwarding;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.DataProtection.KeyManagement;
@@ -65,6 +67,23 @@ public sealed class SecretsAtRestTests
         Assert.That(Apps.Log.Entries.Select(entry => entry.Level), Does.Contain(LogLevel.Debug));
         Assert.That(secrets.Where(Regex.Unescape(dashboard).Contains), Is.Empty);
         Assert.That(secrets.Where(Apps.Log.Transcript.Contains), Is.Empty);
+    }
+
+    [Test]
+    public async Task The_name_of_a_saved_Blazor_page_neither_shows_its_secret_nor_opens_it()
+    {
+        const string Secret = "secret-of-the-circuit";
+        await using Farm farm = Farm.WithBlazor();
+        CircuitStore store = (await farm.StartAsync("one")).Get<CircuitStore>();
+        string name = CircuitStore.NameOf(Secret);
+
+        await store.SetAsync(Secret, "state");
+
+        Assert.That(store.Contains(name));
+        Assert.That(name, Does.Not.Contain(Secret).And.Not.Contain(Convert.ToHexString(Encoding.UTF8.GetBytes(Secret))).IgnoreCase);
+        Assert.That(new[] { await ReadAsync(Secret), await ReadAsync(name) }, Is.EqualTo(["state", null]));
+
+        ValueTask<string?> ReadAsync(string secret) => store.GetOrCreateAsync(secret, _ => ValueTask.FromResult<string?>(null));
     }
 
     private async Task<WebApplication> StartAsync(params string[] more)

@@ -110,6 +110,15 @@ public sealed class PlaceTests
     }
 
     [Test]
+    public async Task No_environment_but_Development_starts_without_a_key([Values("Staging", "Testing", "Development2")] string environment)
+    {
+        await using var apps = new Applications();
+        string[] settings = [.. apps.Production().Where(setting => !setting.Contains("GOSSIP_KEY")), $"environment={environment}"];
+
+        await Assert.ThatAsync(() => apps.StartAsync(settings), Throws.TypeOf<OptionsValidationException>().With.Message.Contains("GOSSIP_KEY"));
+    }
+
+    [Test]
     public async Task An_instance_that_is_deliberately_alone_ignores_keys_and_seeds()
     {
         await using var apps = new Applications();

@@ -53,6 +53,33 @@ public sealed class KeyRotationTests
     }
 
     [Test]
+    public void A_rotation_removes_all_former_keys()
+    {
+        using var messengers = new MessengerFixture(
+            2, configure: options => options with { Keyring = new Keyring(new byte[32], new byte[24], new byte[16]) });
+
+        Assert.That(Rotate(messengers).IsComplete);
+        Assert.That(Rings(messengers), Has.All.EqualTo(new[] { NewKey }));
+    }
+
+    [Test]
+    public void A_member_that_has_left_cannot_change_the_key_over_its_open_link([Values] bool hasLeft)
+    {
+        using var messengers = Encrypted(2);
+        if (hasLeft)
+        {
+            messengers.Cluster.Run(() => messengers[1].Cluster.LeaveAsync());
+        }
+
+        messengers.Advance(1);
+        Assert.That(messengers[0].LinkCount, Is.EqualTo(1));
+
+        Rotate(messengers, 1);
+
+        Assert.That(Rings(messengers).First(), Is.EqualTo(new[] { hasLeft ? new byte[32] : NewKey }));
+    }
+
+    [Test]
     public void A_member_that_cannot_follow_prevents_a_key_change_and_is_named()
     {
         using var messengers = Encrypted(3);

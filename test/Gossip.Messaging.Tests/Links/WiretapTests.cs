@@ -32,9 +32,27 @@ public sealed class WiretapTests
 
         string[] secrets = [.. SendEachKind(messengers, from: 0), .. SendEachKind(messengers, from: 1), "node-0", "node-1"];
 
-        byte[][] recordings = [.. Recordings];
-        IEnumerable<string> readable = secrets.Where(secret => recordings.Any(bytes => bytes.AsSpan().IndexOf(Utf8(secret)) >= 0));
-        Assert.That(readable, hasKey ? Is.Empty : Is.EqualTo(secrets));
+        Assert.That(secrets.Where(IsReadable), hasKey ? Is.Empty : Is.EqualTo(secrets));
+    }
+
+    [Test]
+    public void Another_application_is_sent_no_topic_or_entry_of_this_one([Values("", "blog")] string application)
+    {
+        using var messengers = new MessengerFixture(1, configure: options => Tap(options, hasKey: false));
+        VirtualNode other = messengers.Cluster.AddNode(configure: options => Tap(options, hasKey: false));
+        messengers.Cluster.Run(() => other.JoinAsync(messengers.Cluster.Nodes[0]));
+        var named = new MessengerOptions { Application = application };
+        messengers.Messengers.Add(messengers.Cluster.Run(() => Task.FromResult(Messenger.Start(other.Cluster, named))));
+        messengers.Link();
+        messengers[1].Map<string>("map");
+
+        messengers.Collect<string>(0, MessageScope.Application, "our topic");
+        ReplicatedMap<string> map = messengers[0].Map<string>("map", new() { Scope = MessageScope.Application });
+        messengers.Cluster.Run(async () => await map.SetAsync("our key", "our value"));
+        messengers.Advance(60);
+
+        string[] secrets = ["our topic", "our key", "our value"];
+        Assert.That(secrets.Where(IsReadable), application == "" ? Is.EqualTo(secrets) : Is.Empty);
     }
 
     [Test]
@@ -159,9 +177,13 @@ public sealed class WiretapTests
 
     private static byte[] Utf8(string text) => Encoding.UTF8.GetBytes(text);
 
-    private MessengerFixture Start(bool hasKey) => new(2, configure: options =>
+    private bool IsReadable(string text) => Recordings.Any(bytes => bytes.AsSpan().IndexOf(Utf8(text)) >= 0);
+
+    private MessengerFixture Start(bool hasKey) => new(2, configure: options => Tap(options, hasKey));
+
+    private GossipOptions Tap(GossipOptions options, bool hasKey)
     {
         _taps.Add(new RecordingTransport(options.Transport!));
         return options with { Transport = _taps[^1], Keyring = hasKey ? new Keyring(Key) : null, EnableCompression = false };
-    });
+    }
 }

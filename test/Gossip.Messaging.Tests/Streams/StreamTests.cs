@@ -73,6 +73,24 @@ public sealed class StreamTests
     }
 
     [Test]
+    public void No_stream_opens_with_secrets_from_before_a_removal([Values(0, 1)] int remover, [Values(175, 225, 400)] int milliseconds)
+    {
+        // The connection takes 100 ms. The secrets then take one round trip, and the request and its answer another.
+        byte[] former = Keyring.GenerateKey(), next = Keyring.GenerateKey();
+        using var messengers = new MessengerFixture(2, configure: options => options with { Keyring = new Keyring(next, former) });
+        messengers.Advance(1);
+        messengers.Cluster.Network.Conditions = new LinkConditions { Latency = LatencyDistribution.Constant(TimeSpan.FromMilliseconds(50)) };
+        using StreamAcceptor acceptor = messengers[1].ListenForStreams(Name);
+        Task<Task<Stream>> opening = messengers.Cluster.Simulator.Start(
+            () => Task.WhenAny(messengers[0].OpenStreamAsync(messengers[1].InstanceId, Name)));
+        messengers.Advance(milliseconds / 1000.0);
+
+        messengers[remover].Cluster.Context.Options.Keyring!.Remove(former);
+
+        Assert.That(messengers.Cluster.Run(() => opening).IsCompletedSuccessfully, Is.EqualTo(milliseconds > 300));
+    }
+
+    [Test]
     public void An_instance_that_has_left_drains_and_still_takes_streams()
     {
         using var messengers = new MessengerFixture(2);

@@ -70,6 +70,30 @@ public sealed class ConversationTests
         Assert.That(() => cluster.Converse(cluster.Stranger(), node, sent), Throws.InstanceOf<IOException>(), "not a byte, and no orderly end");
     }
 
+    [TestCase("red", false)]
+    [TestCase("red", true)]
+    [TestCase("blue", true)]
+    public void A_flood_of_strangers_is_counted_whole_and_logged_once(string label, bool encrypts)
+    {
+        string name = $"flooded-{Guid.NewGuid():N}";
+        using var log = new RecordedLog();
+        using var measured = MetricRecorder.OfMeter("Gossip", name);
+        using var cluster = new VirtualCluster(seed: 1);
+        VirtualNode node = cluster.AddNode(name, options => options with { Keyring = new Keyring(Key), Label = "red", LoggerFactory = log });
+        byte[] sent = Dialled(cluster, Settings(label, encrypts ? new byte[32] : null), [(byte)MessageType.Alive, 0x80]);
+        int before = log.Lines.Count;
+
+        for (int i = 0; i < 20; i++)
+        {
+            InMemoryTransport stranger = cluster.Stranger();
+            stranger.TrySendPacket(sent, new NodeAddress("", node.EndPoint));
+            Assert.That(() => cluster.Converse(stranger, node, sent), Throws.InstanceOf<IOException>());
+        }
+
+        Assert.That(log.Lines.Skip(before).ToArray(), Has.Length.EqualTo(2), "one for the packets, and one for the connections");
+        Assert.That((measured.Sum("gossip.messages.dropped"), measured.Sum("gossip.stream.failures")), Is.EqualTo((20, 20)));
+    }
+
     [TestCase(128)]
     [TestCase(3)]
     public void Push_pulls_above_the_limit_are_refused_with_the_reason(int maximum)

@@ -67,6 +67,17 @@ public sealed class ClusterReaderTests
     }
 
     [Test]
+    public async Task A_reader_with_a_key_takes_only_an_encrypted_answer([Values] bool isEncrypted, CancellationToken cancellationToken)
+    {
+        await using Cluster cluster = await StartAsync("first", node => node with { Keyring = new Keyring(Key), VerifyOutgoing = isEncrypted });
+        var reader = new ClusterReader(Patient with { Keyring = new Keyring(Key) });
+
+        await Assert.ThatAsync(
+            () => reader.ReadAsync($"{cluster.LocalMember.EndPoint}", cancellationToken),
+            isEncrypted ? Has.Count.EqualTo(1) : Throws.InstanceOf<TransportException>());
+    }
+
+    [Test]
     public void A_port_without_a_listener_is_a_clear_error(CancellationToken cancellationToken)
     {
         string address = $"{FreePort.Next()}";

@@ -71,6 +71,24 @@ public sealed class ReplayTests : IAsyncDisposable
     }
 
     [Test]
+    public async Task The_receipt_of_an_earlier_message_does_not_acknowledge_the_next()
+    {
+        (Cluster sender, Cluster receiver) = (await StartAsync("sender", _recorded), await StartAsync("receiver"));
+        await sender.JoinAsync([$"{receiver.LocalMember.EndPoint}"]);
+        await SendAsync(sender, receiver, "pay 100", Delivery.Reliable);
+        byte[] receipt = _recorded.Streams.Last().Answer.ToArray();
+        using TcpListener stranger = Divert();
+
+        Task sending = SendAsync(sender, receiver, "pay 200", Delivery.Reliable);
+        using TcpClient connection = await stranger.AcceptTcpClientAsync().WaitAsync(Patience.Limit);
+        stranger.Stop();
+        await connection.GetStream().ReadAtLeastAsync(new byte[65_536], 30);
+        await connection.GetStream().WriteAsync(receipt);
+
+        await Assert.ThatAsync(() => sending, Throws.TypeOf<DeliveryFailedException>());
+    }
+
+    [Test]
     public async Task A_message_whose_copy_another_node_refuses_does_not_arrive_twice()
     {
         (Cluster sender, Cluster receiver, Cluster other) =

@@ -110,13 +110,27 @@ public sealed class LinkCipherTests
             .SelectMany(direction => new[] { direction.Sealing, direction.Opening })
             .Select(cipher => cipher.KeyRemoved.IsCancellationRequested);
 
-        for (int removed = 1; removed <= 3; removed++)
+        foreach (int removed in (int[])[3, 1, 2])
         {
             Assert.That(outdated, Is.All.False);
             keyring.Remove(Layers.Key(32, removed));
             Assert.That(outdated, Is.All.True);
             Array.ForEach(link, direction => direction.Renew());
         }
+    }
+
+    [Test]
+    public void A_link_is_outdated_until_both_of_its_directions_are_renewed([Values(0, 1)] int first)
+    {
+        var keyring = new Keyring(Layers.Key(), Layers.Key(32, 1));
+        Direction[] link = Link(Secrets, keyring);
+        using var frames = new FrameStream(Stream.Null, (link[0].Sealing, link[1].Opening));
+        keyring.Remove(Layers.Key(32, 1));
+
+        link[first].Renew();
+        Assert.That(frames.KeyRemoved.IsCancellationRequested);
+        link[1 - first].Renew();
+        Assert.That(frames.KeyRemoved.IsCancellationRequested, Is.False);
     }
 
     [Test]

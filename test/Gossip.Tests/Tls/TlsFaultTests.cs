@@ -138,6 +138,33 @@ public sealed class TlsFaultTests : TlsFixture
         Assert.That(Log.Lines, Has.All.Length.LessThan(600));
     }
 
+    [Test]
+    public async Task No_text_of_a_peer_begins_a_line_in_the_log([Values("subject", "issuer", "name", "refusal")] string place)
+    {
+        const string Text = "x\r\nforged";
+        var subject = new X500DistinguishedNameBuilder();
+        subject.AddCommonName(place is "subject" or "issuer" ? Text : "raw");
+        using TestKey key = TestKey.Create();
+        X509Certificate2 certificate = place == "issuer" ? key.SelfSign(key.Request(subject.Build())) : Authority.IssueFor(subject.Build());
+        TlsTransport bob = await StartAsync("bob");
+
+        await using (RawTlsPeer raw = await RawTlsPeer.ConnectAsync(bob.LocalEndPoints[0], certificate, Deadline))
+        {
+            TlsPreambleKind kind = place == "refusal" ? TlsPreambleKind.Refusal : TlsPreambleKind.Stream;
+            await TlsPreamble.WriteAsync(raw.Stream, new TlsPreamble(kind, 0, place is "name" or "refusal" ? Text : "raw"), Deadline);
+            await EndOfAsync(raw);
+        }
+
+        await EventuallyAsync(() => Log.Lines.Any(line => line.Contains("forged")));
+        Assert.That(Log.Lines, Has.None.Contains("\r").And.None.Contains("\n"));
+
+        async Task EndOfAsync(RawTlsPeer raw)
+        {
+            Task reading = raw.Stream.CopyToAsync(Stream.Null, Deadline);
+            await reading.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing); // a refusal may end with a reset
+        }
+    }
+
     private static X509Certificate2 Malformed(string name, string extension)
     {
         using TestKey key = TestKey.Create();

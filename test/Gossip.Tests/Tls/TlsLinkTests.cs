@@ -1,7 +1,11 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
+using Gossip.Diagnostics;
+using Gossip.Links;
+using Gossip.Members;
 using Gossip.Tests.Diagnostics;
+using Gossip.Tests.Members;
 using Gossip.Transports;
 using Gossip.Transports.Tls;
 using Microsoft.Extensions.Time.Testing;
@@ -146,6 +150,40 @@ public sealed class TlsLinkTests : TlsFixture
         time.Advance(TimeSpan.FromMinutes(61));
 
         await EventuallyAsync(() => Log.Lines.Any(line => line.Contains("ended: it has expired")));
+    }
+
+    [Test]
+    public async Task A_connection_ends_when_the_certificate_of_its_peer_expires([Values] bool peerDials)
+    {
+        var time = new FakeTimeProvider(DateTimeOffset.UtcNow);
+        TlsTransport alice = await StartAsync(Options(_name) with { TimeProvider = time, LinkIdleTimeout = TimeSpan.FromDays(1) });
+        TlsTransport bob = await StartAsync("bob", Authority.Issue("bob", untilHours: 0.5));
+        await (peerDials ? DeliverAsync(bob, alice, AddressOf(_name, alice), [1]) : DeliverAsync(alice, bob, AddressOf("bob", bob), [1]));
+        await EventuallyAsync(() => _measured.Sum("gossip.tls.links") == 1);
+
+        time.Advance(TimeSpan.FromMinutes(31));
+
+        await EventuallyAsync(() => _measured.Sum("gossip.tls.links") == 0 && Log.Lines.Any(line => line.Contains("it has expired")));
+    }
+
+    /// <summary>Packets on a link count as coming from the member's address.</summary>
+    [TestCase("bob", "127.0.0.1", true)]
+    [TestCase("bob", "192.0.2.7", false)]
+    [TestCase("carol", "127.0.0.1", false)]
+    public async Task A_link_carries_packets_only_for_the_name_and_address_of_its_connection(string name, string address, bool carries)
+    {
+        UnderWine.RequireMutualTls();
+        TlsTransport alice = await StartAsync(_name), bob = await StartAsync("bob");
+        await using Stream dialled = await bob.ConnectAsync(AddressOf(_name, alice), Deadline);
+        await using var frames = new FrameStream((await alice.Connections.ReadAsync(Deadline)).Stream, cipher: null);
+        GossipOptions options = GossipOptions.Lan() with { TimeProvider = new FakeTimeProvider() };
+        var local = new LocalNode("a", RuleFixture.At("a"), [], RuleFixture.Versions);
+        var node = new NodeContext(options, local, new MemberTable(capacity: 1), new NodeDiagnostics(options));
+        var link = new MemberLink(node, new Member(name, new IPEndPoint(IPAddress.Parse(address), 7946)), frames, new Greeting(1, 1));
+
+        ((IPacketStream)frames.Stream).Share(link);
+
+        Assert.That(link.Packets is not null, Is.EqualTo(carries));
     }
 
     [Test]

@@ -261,7 +261,7 @@ public sealed class TlsPeerVerifierTests : TlsFixture
         });
         verifier.Prepare();
         Task link = verifier.WaitUntilInvalidAsync([bob.RawData, issuer.Certificate.RawData], "bob", Deadline);
-        Assert.That(await PassesCheckAsync());
+        Assert.That(await PassesCheckAsync(link, timers));
 
         isWithdrawn = true;
         if (withdrawal == Withdrawal.Root)
@@ -273,16 +273,20 @@ public sealed class TlsPeerVerifierTests : TlsFixture
             await File.WriteAllTextAsync(list, Pem("X509 CRL", Authority.RevocationList(issuer.Certificate)));
         }
 
-        Assert.That(await PassesCheckAsync(), Is.False);
+        Assert.That(await PassesCheckAsync(link, timers), Is.False);
         await link;
+    }
 
-        async Task<bool> PassesCheckAsync()
-        {
-            int waits = timers.Count;
-            _time.Advance(LinkAge);
-            await EventuallyAsync(() => timers.Count > waits || link.IsCompleted);
-            return !link.IsCompleted;
-        }
+    [TestCase(X509RevocationMode.NoCheck, true)]
+    [TestCase(X509RevocationMode.Offline, false)]
+    [Platform("Linux", Reason = "The other systems differ in what they require of a certificate that names no list.")]
+    public async Task The_check_of_a_link_asks_the_authority_as_a_handshake_does(X509RevocationMode mode, bool lasts)
+    {
+        var timers = new CountedTimers(_time, LinkAge);
+        TlsPeerVerifier verifier = Verifier(Alice with { TimeProvider = timers, RevocationMode = mode });
+        Task link = verifier.WaitUntilInvalidAsync([Authority.Issue("bob").RawData], "bob", Deadline);
+
+        Assert.That(await PassesCheckAsync(link, timers), Is.EqualTo(lasts));
     }
 
     [Test]
@@ -300,6 +304,14 @@ public sealed class TlsPeerVerifierTests : TlsFixture
         await link;
 
         Assert.That(verifier.Fault, Is.Null);
+    }
+
+    private async Task<bool> PassesCheckAsync(Task link, CountedTimers timers)
+    {
+        int waits = timers.Count;
+        _time.Advance(LinkAge);
+        await EventuallyAsync(() => timers.Count > waits || link.IsCompleted);
+        return !link.IsCompleted;
     }
 
     private TlsPeerVerifier Verifier(TlsTransportOptions options)

@@ -1,5 +1,9 @@
+using System.Buffers.Binary;
 using System.Formats.Asn1;
+using System.Net;
+using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
+using System.Text;
 using Gossip.Transports;
 using Gossip.Transports.Tls;
 
@@ -60,6 +64,23 @@ public sealed class TlsTrustTests : TlsFixture
         Assert.That(bob.Statistics.PacketsReceived, Is.Zero);
     }
 
+    [TestCaseSource(nameof(BadCertificates))]
+    public async Task Repeated_attempts_with_a_bad_certificate_are_logged_once(object issue, string reason)
+    {
+        using var log = new RecordedLog();
+        TlsTransport alice = await StartAsync("alice", ((Func<TestAuthority, string, X509Certificate2>)issue)(Authority, "alice"));
+        TlsTransport bob = await StartAsync(Options("bob") with { LoggerFactory = log });
+
+        for (int i = 0; i < 4; i++)
+        {
+            Assert.That(await RefusalAsync(alice, AddressOf("bob", bob)), Does.Contain(reason));
+        }
+
+        await EventuallyAsync(() => log.Lines.Any(line => line.Contains(reason)));
+        await bob.DisposeAsync();
+        Assert.That(log.Lines, Has.One.Contains(reason));
+    }
+
     [Test]
     public async Task A_certificate_for_one_side_of_TLS_only_is_refused_on_the_other()
     {
@@ -92,6 +113,44 @@ public sealed class TlsTrustTests : TlsFixture
 
         Assert.That(await RefusalAsync(mallory, AddressOf("bob", bob)), Does.Contain("its certificate is not for the node 'alice', but for 'mallory'"));
         Assert.That(await RefusalAsync(bob, AddressOf("", mallory)), Does.Contain("its certificate is not for the node 'alice', but for 'mallory'"));
+    }
+
+    [Test]
+    public async Task A_peer_that_gives_no_name_is_refused_whatever_the_rule([Values("", "bob")] string name)
+    {
+        X509Certificate2 certificate = Authority.Issue("bob");
+        TlsTransport alice = await StartAsync(Options("alice") with { PeerIdentity = TlsPeerIdentity.Any });
+        await using RawTlsPeer dialler = await RawTlsPeer.ConnectAsync(alice.LocalEndPoints[0], certificate, Deadline);
+        await TlsPreamble.WriteAsync(dialler.Stream, new TlsPreamble(TlsPreambleKind.Stream, 0, name), Deadline);
+        TlsPreamble answer = await TlsPreamble.ReadAsync(dialler.Stream, Deadline);
+
+        using Socket listener = RawTlsPeer.Listen();
+        Task<RawTlsPeer> welcoming = RawTlsPeer.WelcomeAsync(listener, name, certificate, Deadline);
+        string refusal = await RefusalAsync(alice, new NodeAddress("", (IPEndPoint)listener.LocalEndPoint!));
+        await using RawTlsPeer dialled = await welcoming;
+
+        Assert.That(new[] { answer.Kind == TlsPreambleKind.Welcome, refusal == "no refusal" }, Is.All.EqualTo(name.Length > 0));
+    }
+
+    [Test]
+    public async Task The_first_bytes_of_a_handshake_name_no_node()
+    {
+        UnderWine.RequireMutualTls();
+        using Socket listener = RawTlsPeer.Listen();
+        TlsTransport alice = await StartAsync("alice.shop.test");
+        Task<string> dialling = RefusalAsync(alice, new NodeAddress("bob.shop.test", (IPEndPoint)listener.LocalEndPoint!));
+
+        byte[] header = new byte[5];
+        byte[] hello;
+        await using (var stream = new NetworkStream(await listener.AcceptAsync(Deadline), ownsSocket: true))
+        {
+            await stream.ReadExactlyAsync(header, Deadline);
+            hello = new byte[BinaryPrimitives.ReadUInt16BigEndian(header.AsSpan(3))];
+            await stream.ReadExactlyAsync(hello, Deadline);
+        }
+
+        await dialling;
+        Assert.That(Encoding.Latin1.GetString(hello), Has.Length.GreaterThan(50).And.Not.Contain("shop.test"));
     }
 
     [Test]
