@@ -71,6 +71,20 @@ internal sealed class AccessCodeTests
         Assert.That((await site.GetAsync(query: await site.FindCodeAsync())).Status, Is.EqualTo(200));
     }
 
+    [TestCase(1, 200)]
+    [TestCase(2, 403)]
+    public async Task The_code_of_a_later_day_counts_only_from_the_day_before(int daysAhead, int status)
+    {
+        var today = new FakeTimeProvider();
+        await using Site site = await StartAsync(today);
+        await using Site ahead = await StartAsync(new FakeTimeProvider(today.GetUtcNow().AddDays(daysAhead)));
+
+        Assert.That((await site.GetAsync(query: await ahead.FindCodeAsync())).Status, Is.EqualTo(status));
+
+        static Task<Site> StartAsync(TimeProvider time) => Site.StartAsync(
+            new MadeUpNode(3) { Keyring = new Keyring(Key) }, "Production", services: services => services.AddSingleton(time));
+    }
+
     [Test]
     public async Task The_page_of_a_host_has_the_name_and_the_code_of_its_cluster()
     {
@@ -81,6 +95,7 @@ internal sealed class AccessCodeTests
             "Production",
             services: services => services.AddGossip(hosts.Quick("a")).Configure(options => options.Keyring = new Keyring(Key)).ConfigureHosting(hosting => hosting.ClusterName = "orders"));
 
-        Assert.That((await site.GetAsync(accept: "application/json", query: await madeUp.FindCodeAsync())).Body, Does.Contain("\"cluster\":\"orders\""));
+        string code = await madeUp.FindCodeAsync();
+        Assert.That((await site.GetAsync(accept: "application/json", query: code)).Body, Does.Contain("\"cluster\":\"orders\""));
     }
 }

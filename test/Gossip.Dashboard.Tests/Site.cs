@@ -93,7 +93,8 @@ internal sealed class Site(WebApplication app, RecordedLog log) : IAsyncDisposab
     public async Task<string> FindCodeAsync()
     {
         await GetAsync();
-        return log.Entries.Last(entry => entry.Id == 120).Text.Split(' ').Single(word => word.StartsWith("?code=", StringComparison.Ordinal));
+        string warning = log.Entries.Last(entry => entry.Id == 120).Text;
+        return warning.Split(' ').Single(word => word.StartsWith("?code=", StringComparison.Ordinal));
     }
 
     /// <inheritdoc />

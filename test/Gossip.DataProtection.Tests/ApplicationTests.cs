@@ -52,6 +52,22 @@ internal sealed class ApplicationTests : InstanceTest
     }
 
     [Test]
+    public async Task Only_an_instance_with_the_same_name_is_answered_with_keys([Values("shop", "blog")] string name)
+    {
+        IHost shop = await StartAsync("a", application: null, "shop");
+        await using Cluster cluster = await Cluster.StartAsync(Hosts.Options("asker") with { Keyring = new Keyring(new byte[32]) });
+        var patient = new MessengerOptions { StartTimeout = Patience.Limit, RequestTimeout = Patience.Limit };
+        await using Messenger asker = Messenger.Start(cluster, patient);
+        await cluster.JoinAsync(Seeds);
+        var question = new XElement("keys", new XAttribute("application", name), new XAttribute("separates", true));
+
+        string answer = await asker.Request<string, string>(Wire).AskAsync(shop.Cluster().LocalMember, question.ToString());
+
+        Assert.That(XElement.Parse(answer).Elements("key").Count(), Is.EqualTo(name == "shop" ? 1 : 0));
+        await shop.StopAsync(); // while there is still a member to hear its goodbye
+    }
+
+    [Test]
     public async Task An_instance_that_names_nothing_gets_and_gives_keys()
     {
         IHost shop = await StartAsync("a", application: null, "shop");

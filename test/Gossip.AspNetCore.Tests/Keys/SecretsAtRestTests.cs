@@ -14,7 +14,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Gossip.AspNetCore.Tests.Keys;
 
-/// <summary>Where the keys and sessions of an application can be read: the table "Data at rest" of the manual, the log and the dashboard.</summary>
+/// <summary>Where the keys and sessions of an application can be read: in files, in the log and on the dashboard.</summary>
 [FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
 public sealed class SecretsAtRestTests
 {
@@ -25,6 +25,10 @@ public sealed class SecretsAtRestTests
     private readonly string _root = TemporaryFolder.Create("volume");
 
     private Applications Apps { get; } = new();
+
+    private string Registry => Path.Combine(_root, "registry");
+
+    private string KeyFolder => Path.Combine(_root, "keys");
 
     [TearDown]
     public async Task StopAsync() => await Apps.DisposeAsync();
@@ -37,13 +41,15 @@ public sealed class SecretsAtRestTests
     {
         WebApplication app = await StartAsync(hasOwnFolder ? [$"Gossip:DistributedCache:Folder={Path.Combine(_root, "sessions")}"] : []);
         string[] secrets = await VisitAsync(app);
+        await Eventually.Async(() => Directory.GetFiles(Registry, "*.sealed").Length > 0);
 
         await app.StopAsync();
 
         FileInfo[] files = new DirectoryInfo(_root).GetFiles("*", SearchOption.AllDirectories);
         FileInfo[] readable = [.. files.Where(file => secrets.Any(File.ReadAllText(file.FullName, Encoding.Latin1).Contains))];
+        IEnumerable<string> kinds = readable.Select(file => $"{file.Directory!.Name}/{file.Extension}").Distinct();
         Assert.That(files.Select(file => file.Extension), Is.SupersetOf([".xml", ".sealed", ".map", ".journal"]));
-        Assert.That(readable.Select(file => $"{file.Directory!.Name}/{file.Extension}").Distinct(), Is.EquivalentTo(unencrypted.Split(' ')));
+        Assert.That(kinds, Is.EquivalentTo(unencrypted.Split(' ')));
         Assert.That(readable.Select(file => file.UnixFileMode), Is.All.EqualTo(OwnerOnly));
         Assert.That(readable.Select(file => file.Directory!.UnixFileMode), Is.All.EqualTo(OwnerOnly | UnixFileMode.UserExecute));
     }
@@ -90,7 +96,7 @@ public sealed class SecretsAtRestTests
     {
         WebApplication app = Apps.Build(
             builder => builder.AddGossip().Services.AddSession().AddLogging(logging => logging.SetMinimumLevel(LogLevel.Trace)),
-            [.. Apps.Production(), $"Gossip:Registry={Path.Combine(_root, "registry")}", $"Gossip:KeyFolder={Path.Combine(_root, "keys")}", .. more]);
+            [.. Apps.Production(), $"Gossip:Registry={Registry}", $"Gossip:KeyFolder={KeyFolder}", .. more]);
         app.MapGossip("/cluster");
         await app.StartAsync().WaitAsync(Patience.Limit);
         return app;
@@ -104,7 +110,7 @@ public sealed class SecretsAtRestTests
         await app.Get<IDistributedCache>().SetStringAsync(SessionId, Session, expiry);
         app.Get<IDataProtectionProvider>().CreateProtector("login").Protect("ann");
         app.Get<IKeyManager>().CreateNewKey(DateTimeOffset.UtcNow, DateTimeOffset.UtcNow.AddDays(90));
-        string[] keys = [.. Directory.GetFiles(Path.Combine(_root, "keys"), "key-*.xml").Select(MasterKeyOf)];
+        string[] keys = [.. Directory.GetFiles(KeyFolder, "key-*.xml").Select(MasterKeyOf)];
         Assert.That(keys, Has.Length.AtLeast(2));
         return [SessionId, Session, Apps.Key, Convert.ToHexString(Convert.FromBase64String(Apps.Key)), .. keys];
     }

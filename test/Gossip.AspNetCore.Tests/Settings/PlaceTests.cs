@@ -115,7 +115,8 @@ public sealed class PlaceTests
         await using var apps = new Applications();
         string[] settings = [.. apps.Production().Where(setting => !setting.Contains("GOSSIP_KEY")), $"environment={environment}"];
 
-        await Assert.ThatAsync(() => apps.StartAsync(settings), Throws.TypeOf<OptionsValidationException>().With.Message.Contains("GOSSIP_KEY"));
+        await Assert.ThatAsync(
+            () => apps.StartAsync(settings), Throws.TypeOf<OptionsValidationException>().With.Message.Contains("GOSSIP_KEY"));
     }
 
     [Test]
@@ -129,6 +130,7 @@ public sealed class PlaceTests
             [.. apps.Production(first), "Gossip:Keys=env:GOSSIP_TEST_UNSET", "Gossip:Alone=yes"]);
 
         Assert.That(alone.Summary().Local, Has.One.StartsWith("Everything: Gossip:Alone is true"));
+        Assert.That(alone.Options().Keyring!.GetPrimaryKey().Distinct().Count(), Is.GreaterThan(12), "its own key is random");
         Assert.That(alone.Options().Seeds, Is.Empty);
         Assert.That(alone.Options().SeedProvider, Is.Null);
         Assert.That(alone.Cluster().LocalMember.EndPoint.Address, Is.EqualTo(IPAddress.Loopback));

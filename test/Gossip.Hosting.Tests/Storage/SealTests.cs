@@ -68,7 +68,8 @@ public sealed class SealTests
         byte[] file = Write(parts: 4);
         byte[][] frames = Frames(file);
 
-        byte[] arranged = [.. file[..HeadLength], .. order.Split(' ').SelectMany(part => part == "end" ? frames[^1] : frames[part[0] - '0'])];
+        IEnumerable<byte> parts = order.Split(' ').SelectMany(part => part == "end" ? frames[^1] : frames[part[0] - '0']);
+        byte[] arranged = [.. file[..HeadLength], .. parts];
 
         Assert.That(() => Seal.Open(arranged, Keys, "carts"), opens ? Throws.Nothing : Throws.TypeOf<InvalidDataException>());
     }

@@ -11,12 +11,14 @@ public sealed class KeyRotationTests
 
     [Test]
     [Category("Medium")]
-    public void No_link_stems_from_secrets_that_were_on_their_way_when_a_key_was_removed([Range(10, 410, 50)] int milliseconds)
+    public void No_link_stems_from_secrets_that_were_on_their_way_when_a_key_was_removed(
+        [Range(10, 410, 50)] int milliseconds, [Values] bool diallerRemoves)
     {
         using var messengers = Encrypted(2);
         VirtualCluster cluster = messengers.Cluster;
-        NodeContext dialler = messengers[0].Cluster.Context;
-        dialler.Options.Keyring!.Add(NewKey);
+        int node = diallerRemoves ? 0 : 1;
+        NodeContext remover = messengers[node].Cluster.Context;
+        remover.Options.Keyring!.Add(NewKey);
         messengers.Advance(10);
         var latency = TimeSpan.FromMilliseconds(50);
         cluster.Network.Conditions = new LinkConditions { Latency = LatencyDistribution.Constant(latency) };
@@ -24,12 +26,14 @@ public sealed class KeyRotationTests
         messengers.LinkBetween(0, 1)!.Abort();
         messengers.Advance(milliseconds / 1000.0);
 
-        dialler.Options.Keyring.Remove(NewKey);
-        long removed = dialler.Time.GetTimestamp();
+        remover.Options.Keyring.Remove(NewKey);
+        long removed = remover.Time.GetTimestamp();
 
-        // The secrets take one round trip, and the greetings another.
-        Assert.That(cluster.RunUntil(() => messengers.LinkBetween(0, 1) is not null, TimeSpan.FromSeconds(10)));
-        Assert.That(dialler.Time.GetElapsedTime(removed, messengers.LinkBetween(0, 1)!.Began), Is.Not.InRange(TimeSpan.Zero, 4 * latency));
+        // For the dialler, the secrets take one round trip, and the greetings another. The listener waits only for the greeting.
+        TimeSpan handshake = (diallerRemoves ? 4 : 2) * latency;
+        Assert.That(cluster.RunUntil(() => messengers.LinkBetween(node, 1 - node) is not null, TimeSpan.FromSeconds(10)));
+        long began = messengers.LinkBetween(node, 1 - node)!.Began;
+        Assert.That(remover.Time.GetElapsedTime(removed, began), Is.Not.InRange(TimeSpan.Zero, handshake));
     }
 
     [Test]
@@ -303,6 +307,36 @@ public sealed class KeyRotationTests
         KeyRotation second = messengers.Cluster.Run(() => messengers[1].RotateKeyAsync(NewKey));
 
         Assert.That(second.Failures, Has.Count.EqualTo(2).And.All.Message.Contains("follows a change to another key"));
+    }
+
+    [Test]
+    public void No_refusal_of_a_change_and_no_log_shows_a_key([Values("by hand", "under way", "left")] string cause)
+    {
+        byte[][] keys = [Keyring.GenerateKey(), Keyring.GenerateKey(), NewKey];
+        using var log = new RecordedLog();
+        using var messengers = new MessengerFixture(2, configure: options => options with { Keyring = new(keys[0]), LoggerFactory = log });
+        Keyring refusing = messengers[0].Cluster.Context.Options.Keyring!;
+        switch (cause)
+        {
+            case "by hand":
+                refusing.Add(keys[1]);
+                refusing.Use(keys[1]);
+                break;
+            case "under way":
+                _ = messengers.Cluster.Simulator.Start(() => messengers[0].RotateKeyAsync(keys[1]));
+                break;
+            default:
+                messengers.Cluster.Run(() => messengers[1].Cluster.LeaveAsync());
+                break;
+        }
+
+        messengers.Advance(0.1);
+        KeyRotation rotation = Rotate(messengers, 1);
+
+        string told = $"{string.Join('\n', rotation.Failures)} {log.Transcript}";
+        string[] forms = [.. keys.Select(key => Convert.ToBase64String(key)), .. keys.Select(key => Convert.ToHexString(key))];
+        Assert.That(rotation.Failures, Is.Not.Empty);
+        Assert.That(forms.Where(form => told.Contains(form, StringComparison.OrdinalIgnoreCase)), Is.Empty);
     }
 
     private static KeyRotation Rotate(MessengerFixture messengers, int node = 0) => messengers.Cluster.Run(() => messengers[node].RotateKeyAsync(NewKey));

@@ -1,3 +1,4 @@
+using Gossip.Links;
 using Gossip.Security;
 
 namespace Gossip.Messaging.Tests.Keys;
@@ -19,7 +20,7 @@ public sealed class ShutOutTests(int changer, int earlierRenewals)
     private Messenger Other => _messengers[1 - changer];
 
     [SetUp]
-    public void Link()
+    public void Start()
     {
         _messengers = new MessengerFixture(2, configure: options => options with { Keyring = new Keyring(new byte[32]) });
         _messengers.Advance(1);
@@ -36,7 +37,7 @@ public sealed class ShutOutTests(int changer, int earlierRenewals)
     [Test]
     public void The_link_with_a_member_that_lacks_the_key_ends_in_three_and_a_half_seconds([Values] bool hasKey)
     {
-        Gossip.Links.Link link = _messengers.LinkBetween(changer, 1 - changer)!;
+        Link link = _messengers.LinkBetween(changer, 1 - changer)!;
 
         ChangeKey(otherFollows: hasKey);
         _messengers.Advance(3.5);
@@ -44,6 +45,18 @@ public sealed class ShutOutTests(int changer, int earlierRenewals)
         Assert.That(link.Ended.IsCancellationRequested, Is.EqualTo(!hasKey));
         _messengers.Advance(30);
         Assert.That(Changer.LinkCount, Is.EqualTo(hasKey ? 1 : 0));
+    }
+
+    [Test]
+    public void A_member_cannot_keep_its_link_by_not_answering()
+    {
+        Link link = _messengers.LinkBetween(changer, 1 - changer)!;
+        _messengers.Cluster.Nodes[1 - changer].Pause();
+
+        ChangeKey(otherFollows: false);
+        _messengers.Advance(3.5);
+
+        Assert.That(link.Ended.IsCancellationRequested);
     }
 
     [Test]

@@ -66,6 +66,20 @@ public sealed class ApplicationScopeTests
     }
 
     [Test]
+    public void Shards_are_divided_among_the_nodes_of_their_scope([Values] MessageScope scope)
+    {
+        using MessengerFixture messengers = Start();
+        Shards[] shards = [.. messengers.Messengers.Select(messenger => messenger.Shards("work", 64, new() { Scope = scope }))];
+
+        Array.ForEach(shards, own => messengers.Cluster.Simulator.Start(async () => await own.WatchAsync().CountAsync()));
+        messengers.Advance(60);
+
+        string?[] holders = [.. Enumerable.Range(0, 64).Select(shard => shards[1].HolderOf(shard)?.Name).Distinct().Order()];
+        string[] expected = scope == MessageScope.Cluster ? ["node-0", "node-1", "node-2", "node-3"] : ["node-1", "node-2"];
+        Assert.That(holders, Is.EqualTo(expected));
+    }
+
+    [Test]
     [Category("Medium")]
     public void A_request_stays_in_the_application_if_either_side_says_so([Values] bool askerSaysSo)
     {

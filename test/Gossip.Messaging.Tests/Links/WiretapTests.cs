@@ -71,7 +71,8 @@ public sealed class WiretapTests
         foreach ((MemoryStream request, MemoryStream answer, _) in _taps.SelectMany(tap => tap.Streams))
         {
             byte[] first = FirstMessage(request);
-            if (first[0] == (byte)MessageType.Ping && PingMessage.TryRead(first.AsMemory(1), out PingMessage ping) && !ping.LinkSecret.IsEmpty)
+            bool isPing = first[0] == (byte)MessageType.Ping;
+            if (isPing && PingMessage.TryRead(first.AsMemory(1), out PingMessage ping) && !ping.LinkSecret.IsEmpty)
             {
                 Assert.That(AckMessage.TryRead(FirstMessage(answer).AsMemory(1), out AckMessage ack));
                 secrets.AddRange(ack.Payload.IsEmpty ? [ping.LinkSecret.ToArray()] : [ping.LinkSecret.ToArray(), ack.Payload.ToArray()]);

@@ -37,7 +37,8 @@ public sealed class FilePrivacyTests(bool hasKey)
     [Test]
     public void A_journal_is_private_in_its_first_record_and_in_later_ones()
     {
-        var journal = new SnapshotJournal(HostServices.Standalone.Disk, _path, new MapClock(TimeProvider.System, TimeProvider.System), _keys);
+        var clock = new MapClock(TimeProvider.System, TimeProvider.System);
+        var journal = new SnapshotJournal(HostServices.Standalone.Disk, _path, clock, _keys);
         journal.Create(epoch: 0);
 
         foreach (string value in (string[])["apples", "cheese"])

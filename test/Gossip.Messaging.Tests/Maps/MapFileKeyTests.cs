@@ -1,3 +1,7 @@
+using Gossip.Messaging.Entries;
+using Gossip.Messaging.Hosting;
+using Gossip.Messaging.Maps;
+using Gossip.Messaging.Snapshots;
 using Gossip.Security;
 
 namespace Gossip.Messaging.Tests.Maps;
@@ -49,6 +53,24 @@ public sealed class MapFileKeyTests
         Start(new Keyring(Next, Former)).Exchange.Save();
 
         Assert.That(File.ReadAllBytes(_path), Is.EqualTo(written), "each write has another salt");
+    }
+
+    [Test]
+    public void A_map_with_a_key_takes_only_a_journal_with_that_key([Values("the same", "another", "none")] string key)
+    {
+        var disk = HostServices.Standalone.Disk;
+        var clock = new MapClock(TimeProvider.System, TimeProvider.System);
+        var journal = new SnapshotJournal(disk, _path, clock, key == "none" ? null : new Keyring(key == "another" ? Former : Next));
+        MapChanges changes = [];
+        changes.Merge(new MapEntry("key", new Stamp(1, 1), [1]), MapOffer.Shared);
+        journal.Create(epoch: 0);
+        journal.Append(changes, epoch: 0);
+        List<string> taken = [];
+
+        Assert.That(
+            () => SnapshotJournal.Read(disk, _path, clock, new Keyring(Next), (entry, _) => taken.Add(entry.Key)),
+            key == "the same" ? Throws.Nothing : Throws.TypeOf<InvalidDataException>());
+        Assert.That(taken, Has.Count.EqualTo(key == "the same" ? 1 : 0));
     }
 
     [Test]

@@ -79,7 +79,8 @@ public sealed class StreamTests
         byte[] former = Keyring.GenerateKey(), next = Keyring.GenerateKey();
         using var messengers = new MessengerFixture(2, configure: options => options with { Keyring = new Keyring(next, former) });
         messengers.Advance(1);
-        messengers.Cluster.Network.Conditions = new LinkConditions { Latency = LatencyDistribution.Constant(TimeSpan.FromMilliseconds(50)) };
+        LatencyDistribution latency = LatencyDistribution.Constant(TimeSpan.FromMilliseconds(50));
+        messengers.Cluster.Network.Conditions = new LinkConditions { Latency = latency };
         using StreamAcceptor acceptor = messengers[1].ListenForStreams(Name);
         Task<Task<Stream>> opening = messengers.Cluster.Simulator.Start(
             () => Task.WhenAny(messengers[0].OpenStreamAsync(messengers[1].InstanceId, Name)));

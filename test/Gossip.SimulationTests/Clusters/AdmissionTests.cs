@@ -77,6 +77,23 @@ public sealed class AdmissionTests
     }
 
     [Test]
+    public void A_failed_member_does_not_return_while_the_filter_throws([Values] bool throws)
+    {
+        bool isBroken = false;
+        var filter = new Filter(_ => isBroken ? throw new InvalidOperationException("broken filter") : true);
+        using VirtualCluster cluster = Strict(filter, out VirtualNode strict);
+        VirtualNode former = cluster.Nodes[2];
+        former.Crash(CrashKind.ProcessLost);
+        Assert.That(cluster.RunUntil(() => strict.StateOf(former) == MemberState.Failed, Enough));
+        isBroken = throws;
+
+        VirtualNode restarted = cluster.Restart(former);
+        cluster.Run(() => restarted.JoinAsync(cluster.Nodes[1]));
+
+        Assert.That(cluster.RunUntil(() => strict.Sees(restarted), Enough), Is.EqualTo(!throws));
+    }
+
+    [Test]
     public void Accepted_members_can_refute_while_the_filter_throws()
     {
         bool isBroken = false;

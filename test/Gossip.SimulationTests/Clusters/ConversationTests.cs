@@ -79,7 +79,7 @@ public sealed class ConversationTests
         using var log = new RecordedLog();
         using var measured = MetricRecorder.OfMeter("Gossip", name);
         using var cluster = new VirtualCluster(seed: 1);
-        VirtualNode node = cluster.AddNode(name, options => options with { Keyring = new Keyring(Key), Label = "red", LoggerFactory = log });
+        VirtualNode node = cluster.AddNode(name, options => options with { Keyring = new(Key), Label = "red", LoggerFactory = log });
         byte[] sent = Dialled(cluster, Settings(label, encrypts ? new byte[32] : null), [(byte)MessageType.Alive, 0x80]);
         int before = log.Lines.Count;
 

@@ -146,6 +146,27 @@ public sealed class LinkTests
     }
 
     [Test]
+    public void Only_a_request_with_the_address_of_its_member_is_answered_with_a_secret([Values(0, 1)] int portsAway)
+    {
+        using VirtualCluster cluster = Agreeing(Unwatched);
+        (VirtualNode from, VirtualNode to) = (cluster.Nodes[1], cluster.Nodes[0]);
+        var ping = new ArrayBufferWriter<byte>();
+        ushort port = (ushort)(from.EndPoint.Port + portsAway);
+        PingMessage.Write(ping, 1, to.Name, from.EndPoint.Address.GetAddressBytes(), port, from.Name, linkSecret: [0]);
+
+        byte[] answer = cluster.Run(async () =>
+        {
+            await using Stream stream = await from.Transport.ConnectAsync(new NodeAddress("", to.EndPoint), CancellationToken.None);
+            await stream.WriteAsync(ping.WrittenMemory);
+            byte[] bytes = new byte[1000];
+            return bytes[..await stream.ReadAsync(bytes)];
+        });
+
+        Assert.That(AckMessage.TryRead(answer.AsMemory(1), out AckMessage ack));
+        Assert.That(ack.Payload.IsEmpty, Is.EqualTo(portsAway > 0));
+    }
+
+    [Test]
     public void A_frame_that_makes_no_sense_ends_only_its_link([Values(6, 8)] byte kind)
     {
         using VirtualCluster cluster = Agreeing(Quiet);

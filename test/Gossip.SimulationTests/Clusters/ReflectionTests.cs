@@ -32,6 +32,7 @@ public sealed class ReflectionTests
         using var cluster = new VirtualCluster(seed: 1);
         VirtualNode node = cluster.AddNode();
         cluster.Run(() => node.Cluster.UpdateMetadataAsync(new byte[512]));
+        node.Cluster.AckPayload = Enumerable.Range(0, 100).Select(number => (byte)number).ToArray();
         InMemoryTransport stranger = Listen(cluster);
 
         SendPing(stranger, node.EndPoint, stranger.EndPoint, "stranger");

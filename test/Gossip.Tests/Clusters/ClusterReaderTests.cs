@@ -69,7 +69,7 @@ public sealed class ClusterReaderTests
     [Test]
     public async Task A_reader_with_a_key_takes_only_an_encrypted_answer([Values] bool isEncrypted, CancellationToken cancellationToken)
     {
-        await using Cluster cluster = await StartAsync("first", node => node with { Keyring = new Keyring(Key), VerifyOutgoing = isEncrypted });
+        await using Cluster cluster = await StartAsync("first", node => node with { Keyring = new(Key), VerifyOutgoing = isEncrypted });
         var reader = new ClusterReader(Patient with { Keyring = new Keyring(Key) });
 
         await Assert.ThatAsync(

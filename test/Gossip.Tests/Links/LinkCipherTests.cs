@@ -72,7 +72,8 @@ public sealed class LinkCipherTests
                 _ => next,
             };
 
-            Assert.That(() => link[side].Opening.Open(arriving), tampering == Tampering.None ? Throws.Nothing : Throws.TypeOf<WireException>());
+            Assert.That(
+                () => link[side].Opening.Open(arriving), tampering == Tampering.None ? Throws.Nothing : Throws.TypeOf<WireException>());
         }
     }
 

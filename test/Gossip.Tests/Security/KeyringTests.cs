@@ -139,6 +139,8 @@ public sealed class KeyringTests
 
         Assert.That(key, Has.Length.EqualTo(length));
         Assert.That(key, Is.Not.EqualTo(Keyring.GenerateKey(length)));
+        byte[][] others = [.. Enumerable.Range(0, 16).Select(_ => Keyring.GenerateKey(length))];
+        Assert.That(Enumerable.Range(0, length).Where(place => others.All(other => other[place] == key[place])), Is.Empty);
         Assert.That(Keyring.GenerateKey(), Has.Length.EqualTo(32));
     }
 

@@ -92,6 +92,27 @@ public sealed class TlsFaultTests : TlsFixture
     }
 
     [Test]
+    public async Task Only_a_valid_certificate_earns_its_address_the_reserved_places([Values] bool isValid)
+    {
+        UnderWine.RequireMutualTls();
+        TlsTransport bob = await StartAsync("bob", isValid ? Authority.Issue("bob") : TestAuthority.SelfSigned("bob"));
+        TlsTransportOptions options = Options("alice");
+        using var metrics = new TlsMetrics("alice");
+        var reports = new TlsReports(Log, metrics, TimeSpan.Zero, options.TimeProvider);
+        var handshaker = new TlsHandshaker(options, new TlsPeerVerifier(options, reports), reports);
+
+        await Assert.ThatAsync(DialAsync, isValid ? Throws.Nothing : Throws.TypeOf<TlsFailureException>());
+
+        Assert.That(handshaker.HasTrusted(IPAddress.Loopback), Is.EqualTo(isValid));
+
+        async Task DialAsync()
+        {
+            TlsPeerConnection connection = await handshaker.DialAsync(AddressOf("bob", bob), TlsPreambleKind.Stream, from: null, Deadline);
+            await connection.Stream.DisposeAsync();
+        }
+    }
+
+    [Test]
     public async Task A_logger_that_throws_loses_only_its_lines()
     {
         TlsTransport bob = await StartAsync(Options("bob") with { LoggerFactory = new ThrowingLog() }), alice = await StartAsync("alice");

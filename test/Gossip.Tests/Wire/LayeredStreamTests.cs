@@ -1,4 +1,5 @@
 using System.Buffers;
+using Gossip.Scheduling;
 using Gossip.Security;
 using Gossip.Wire;
 using Microsoft.Extensions.Time.Testing;
@@ -90,6 +91,23 @@ public sealed class LayeredStreamTests
             changed[i] ^= 4;
             Assert.That(() => ReadAsync(changed, settings), Throws.InstanceOf<WireException>(), $"byte {i}");
         }
+    }
+
+    /// <summary>A long message is decrypted on another thread.</summary>
+    [Test]
+    public async Task A_long_message_is_encrypted_and_authenticated_too([Values] bool isChanged)
+    {
+        byte[] message = new byte[Aside.LongMessage + 1];
+        using var sent = new MemoryStream();
+        await Writer(Layers.Encrypted(), StreamRole.Listener).SendAsync(sent, message, Compression.None, default);
+        byte[] bytes = sent.ToArray();
+        bytes[^100] ^= Convert.ToByte(isChanged);
+
+        using MessageStreamReader reader = Reader(bytes, Layers.Encrypted(), StreamRole.Dialler, int.MaxValue);
+
+        Assert.That(bytes.AsSpan().IndexOf(new byte[32]), Is.Negative);
+        await Assert.ThatAsync(
+            async () => await reader.ReadTypeAsync(default), isChanged ? Refused("No key") : Is.EqualTo(MessageType.Ping));
     }
 
     [TestCase("0a00000000"), TestCase("0a0000001c"), TestCase("0a01400401"), TestCase("0affffffff"), TestCase("0a80000000")]
