@@ -15,6 +15,7 @@ using Microsoft.Extensions.Logging;
 namespace Gossip.AspNetCore.Tests.Keys;
 
 /// <summary>Where the keys and sessions of an application can be read: in files, in the log and on the dashboard.</summary>
+[Category("Medium")]
 [FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
 public sealed class SecretsAtRestTests
 {

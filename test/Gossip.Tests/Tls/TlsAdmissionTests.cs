@@ -10,6 +10,7 @@ namespace Gossip.Tests.Tls;
 /// Each reason to refuse a peer, on each kind of connection. Alice decides about Bob, whose chain has two intermediates. The same setup
 /// without the reason admits him.
 /// </summary>
+[Category("Medium")]
 public sealed class TlsAdmissionTests : TlsFixture
 {
     public enum Reason
