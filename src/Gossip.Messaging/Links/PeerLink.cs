@@ -45,6 +45,8 @@ internal sealed class PeerLink(Member member, IDataLink link, Peers peers, long 
 
     public override Route Route => link.Route;
 
+    public override bool IsOpaque => link.IsOpaque;
+
     public override bool IsDialled => link.IsDialled;
 
     public override bool IsReleased => _isAborted || link.IsReleased;
@@ -251,7 +253,7 @@ internal sealed class PeerLink(Member member, IDataLink link, Peers peers, long 
     {
         lock (_gate)
         {
-            _queues.Room.Yielded(bytes);
+            _queues.Room.NoteOtherTraffic(bytes);
         }
     }
 

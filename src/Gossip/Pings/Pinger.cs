@@ -105,6 +105,9 @@ internal sealed class Pinger(
         },
         cancellationToken);
 
+    /// <summary>Returns the link that the packets for a node go over, if datagrams do not pass between the two.</summary>
+    public IPacketDetour? FindDetour(NodeAddress address) => sender.FindDetour?.Invoke(address);
+
     /// <summary>Whether a node answers one of five pings that are sent as datagrams, even if its packets take a detour.</summary>
     public Task<bool> AnswersDatagramsAsync(NodeAddress address, CancellationToken cancellationToken) => ExpectAsync(
         address,
@@ -146,9 +149,9 @@ internal sealed class Pinger(
             while (asked.Count < Pings && !probe.IsAcknowledged)
             {
                 var mask = new MemberMask(salt: unchecked(probe.SequenceNumber + (uint)asked.Count));
-                differences.UnderWay.Mark(mask);
+                differences.InFlight.Mark(mask);
                 asked.Add((mask.Salt, node.Table.Snapshot));
-                Send(address, probe, digest: differences.Own, mask: mask);
+                Send(address, probe, digest: differences.OwnDigest, mask: mask);
                 await probe.WaitAsync(node.Health.Stretch(node.Options.ProbeTimeout) / 2);
             }
 
@@ -202,7 +205,7 @@ internal sealed class Pinger(
     private void BeginProbe(Member target, PendingProbe probe)
     {
         sender.Begin();
-        LocalPing.Write(sender.Message, probe.SequenceNumber, target.Name, node.Local, digest: differences.Own);
+        LocalPing.Write(sender.Message, probe.SequenceNumber, target.Name, node.Local, digest: differences.OwnDigest);
         sender.AddMessage();
         if (target.State == MemberState.Suspect && node.Options.Rules.Buddy)
         {

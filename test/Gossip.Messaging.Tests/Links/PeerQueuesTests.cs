@@ -4,7 +4,7 @@ using Microsoft.Extensions.Time.Testing;
 
 namespace Gossip.Messaging.Tests.Links;
 
-/// <summary>The orders between the streams to one member, and the room in them.</summary>
+/// <summary>The order between the three send queues for one member, and the backpressure on senders when a queue is full.</summary>
 [FixtureLifeCycle(NUnit.Framework.LifeCycle.InstancePerTestCase)]
 public sealed class PeerQueuesTests
 {
@@ -152,7 +152,7 @@ public sealed class PeerQueuesTests
         {
             _queues.Room.TimeToWait(hasTurn: false);
             _time.Advance(TimeSpan.FromSeconds(0.6));
-            _queues.Room.Yielded(otherBytes);
+            _queues.Room.NoteOtherTraffic(otherBytes);
         }
 
         Assert.That(_queues.Room.TimeToWait(hasTurn: false), isSlow ? Is.EqualTo(TimeSpan.Zero) : Is.GreaterThan(TimeSpan.Zero));

@@ -1,19 +1,20 @@
 using System.Net;
 using Gossip.Addresses;
-using Gossip.Broadcasting;
-using Gossip.Crashes;
 using Gossip.Detection;
+using Gossip.Detection.Crashes;
 using Gossip.Diagnostics;
 using Gossip.Dissemination;
 using Gossip.Links;
 using Gossip.Load;
+using Gossip.Load.JoinStorms;
 using Gossip.Members;
-using Gossip.Messaging;
 using Gossip.Pings;
 using Gossip.Reception;
 using Gossip.Scheduling;
 using Gossip.Security;
 using Gossip.Tests.Members;
+using Gossip.UserMessages.Broadcasts;
+using Gossip.UserMessages.Inbox;
 using Gossip.Views;
 using Gossip.Wire;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -54,7 +55,7 @@ internal sealed class RestingNode : IAsyncDisposable
         Sender = NewSender();
         PacketSender pings = NewSender();
         var errands = new Errands(_diagnostics.PartFailed);
-        var repair = new RepairMailbox();
+        var repair = new ViewRepairMailbox();
         var storm = new JoinStorm(options, _table, repair.Wake);
         var load = new NodeLoad(options, _table, storm);
         var differences = new ViewDifferences(_table, options, storm);
@@ -88,7 +89,7 @@ internal sealed class RestingNode : IAsyncDisposable
             node,
             Transport.Packets,
             new PingHandler(node, NewSender(), relays, PendingProbes, instances, reader) { Differences = differences, Repair = repair },
-            new MemberAdmission(node, _mailbox, reader, differences.UnderWay),
+            new MemberAdmission(node, _mailbox, reader, differences.InFlight),
             messages,
             instances);
 

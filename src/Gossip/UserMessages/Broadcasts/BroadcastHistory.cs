@@ -1,0 +1,198 @@
+using System.Diagnostics;
+
+namespace Gossip.UserMessages.Broadcasts;
+
+/// <summary>
+/// A log of recent broadcasts in the order of their arrival, kept so that they can be sent again to a member that lacks them. Each member's
+/// <see cref="BroadcastSender"/> reads it at its own pace. A broadcast's position is its sequence number in this log.
+/// </summary>
+/// <param name="retention">How long a broadcast is kept.</param>
+internal sealed class BroadcastHistory(TimeSpan retention)
+{
+    /// <summary>
+    /// The usual limit, in bytes, for broadcasts that no longer wait for acknowledgements and are kept only for retransmission. The depth
+    /// of the broadcast queue limits those that still wait.
+    /// </summary>
+    public const int MostBytes = 8 << 20;
+
+    /// <summary>
+    /// The higher limit, in bytes, for broadcasts kept for retransmission, which applies while a member still lacks the oldest one.
+    /// Retransmission to that member begins slowly, and new broadcasts are added meanwhile.
+    /// </summary>
+    public const int MostLackedBytes = 32 << 20;
+
+    /// <summary>
+    /// The maximum number of entries that stay in the log after their payloads were freed. Their ids are still offered, so that a member
+    /// that is behind can count the broadcasts that it has lost.
+    /// </summary>
+    private const int MostGone = 16_384;
+
+    /// <summary>
+    /// How long the id of the last removed broadcast is remembered, so that a member which returns can learn that it has missed some.
+    /// </summary>
+    private static readonly TimeSpan s_memoryOfRemoved = TimeSpan.FromMinutes(10);
+
+    private KeptBroadcast?[] _ring = [];
+    private long _bytes;
+    private long _nextOffset;
+
+    /// <summary>
+    /// The position of the oldest entry whose payload has not been freed by the limits of time and memory. Earlier entries keep only their
+    /// ids.
+    /// </summary>
+    private long _released;
+
+    public TimeSpan Retention => retention;
+
+    /// <summary>The position (sequence number) of the oldest broadcast that is still in the log.</summary>
+    public long Start { get; private set; }
+
+    /// <summary>The position (sequence number) that the next added broadcast will get.</summary>
+    public long End { get; private set; }
+
+    /// <summary>
+    /// The lowest position that is still being delivered to a member which has lately made progress. Broadcasts from there on do not expire
+    /// by age: only the memory limit removes them.
+    /// </summary>
+    public long FirstNeeded { get; set; } = long.MaxValue;
+
+    /// <summary>
+    /// The lowest position that some receiving member has not acknowledged, whether that member still answers or not. While the oldest
+    /// payload is at or beyond it, the higher memory limit applies.
+    /// </summary>
+    public long FirstUnconfirmed { get; set; } = long.MaxValue;
+
+    /// <summary>How many bytes the log holds beyond its usual limit, <see cref="MostBytes"/>, because a member is behind.</summary>
+    public long ExtraBytes => Math.Max(0, _bytes - MostBytes);
+
+    /// <summary>
+    /// The position from which the outbox next looks for acknowledged broadcasts whose random gossip can be stopped early. Earlier ones
+    /// have been dealt with.
+    /// </summary>
+    public long GossipStart { get; set; }
+
+    /// <summary>
+    /// The newest broadcast that was removed from the log. Its id is still offered to members that are behind, so that one which lacks it
+    /// knows that it has missed some.
+    /// </summary>
+    public KeptBroadcast? LastRemoved { get; private set; }
+
+    /// <summary>
+    /// The broadcasts that are still being pushed, which means that they wait for acknowledgements from members. The oldest is first.
+    /// </summary>
+    public LinkedList<KeptBroadcast> Pushing { get; } = [];
+
+    public bool IsEmpty => Start == End && LastRemoved is null;
+
+    private int MemoryLimit => _released < FirstUnconfirmed ? MostBytes : MostLackedBytes;
+
+    public KeptBroadcast this[long position]
+    {
+        get
+        {
+            Debug.Assert(position >= Start && position < End, "The broadcast is kept.");
+            return _ring[position % _ring.Length]!;
+        }
+    }
+
+    public void Add(KeptBroadcast broadcast)
+    {
+        if (End - Start == _ring.Length)
+        {
+            var larger = new KeptBroadcast?[Math.Max(16, 2 * _ring.Length)];
+            for (long position = Start; position < End; position++)
+            {
+                larger[position % larger.Length] = this[position];
+            }
+
+            _ring = larger;
+        }
+
+        broadcast.Position = End++;
+        broadcast.Offset = _nextOffset;
+        _nextOffset += broadcast.Size;
+        broadcast.Pushing = Pushing.AddLast(broadcast);
+        _ring[broadcast.Position % _ring.Length] = broadcast;
+    }
+
+    /// <summary>
+    /// Returns the byte offset in the log of the first broadcast at or after a position whose payload has not been freed, or the offset of
+    /// the log's end if there is none.
+    /// </summary>
+    public long OffsetFrom(long position)
+    {
+        long kept = Math.Max(position, _released);
+        return kept < End ? this[kept].Offset : _nextOffset;
+    }
+
+    /// <summary>
+    /// Takes a broadcast off the list of those that wait for acknowledgements. From now on it is kept only for retransmission, and counts
+    /// against the limits of time and memory for that.
+    /// </summary>
+    public void EndPush(KeptBroadcast broadcast, TimeSpan now)
+    {
+        if (broadcast.Pushing is { } place)
+        {
+            Pushing.Remove(place);
+            broadcast.Pushing = null;
+            broadcast.KeptSince = now;
+            _bytes += broadcast.Size;
+        }
+    }
+
+    /// <summary>
+    /// Gives up the broadcasts that have waited for acknowledgements for longer than the retention time, except those that are still being
+    /// delivered to a member that makes progress.
+    /// </summary>
+    /// <param name="now">The time.</param>
+    /// <param name="release">Called for each. Must end its push.</param>
+    public void Expire(TimeSpan now, Action<KeptBroadcast> release)
+    {
+        while (Pushing.First?.Value is { } oldest && oldest.Position < FirstNeeded && now - oldest.Added > retention)
+        {
+            release(oldest);
+            oldest.KeptSince = oldest.Added;
+        }
+    }
+
+    /// <summary>
+    /// Frees the oldest broadcasts that are beyond the limits of time and memory, and removes the entries whose ids no member needs.
+    /// </summary>
+    /// <param name="now">The time.</param>
+    /// <param name="release">Called before each is removed. Must end its push.</param>
+    /// <param name="queuedBytes">The size of the broadcasts whose push has ended, but which the depth of the queue still limits.</param>
+    public void Trim(TimeSpan now, Action<KeptBroadcast> release, long queuedBytes = 0)
+    {
+        while (_released < End && (_bytes - queuedBytes > MemoryLimit || IsOverdue(this[_released], now)))
+        {
+            KeptBroadcast oldest = this[_released++];
+            release(oldest);
+            Debug.Assert(oldest.Pushing is null, "No caller waits for a removed broadcast.");
+            _bytes -= oldest.Size;
+        }
+
+        while (Start < _released && (Start < FirstNeeded || _released - Start > MostGone))
+        {
+            KeptBroadcast oldest = this[Start];
+            _ring[Start++ % _ring.Length] = null;
+            if (!oldest.IsWithdrawn)
+            {
+                LastRemoved = oldest;
+            }
+        }
+
+        if (Start == End)
+        {
+            Debug.Assert(_bytes == 0, "An empty history takes no memory.");
+            _ring = [];
+        }
+
+        if (now - LastRemoved?.KeptSince > s_memoryOfRemoved)
+        {
+            LastRemoved = null;
+        }
+    }
+
+    private bool IsOverdue(KeptBroadcast broadcast, TimeSpan now) =>
+        broadcast.Position < FirstNeeded && now - broadcast.KeptSince > retention;
+}
