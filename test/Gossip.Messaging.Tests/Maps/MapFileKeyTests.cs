@@ -61,7 +61,7 @@ public sealed class MapFileKeyTests
         var disk = HostServices.Standalone.Disk;
         var clock = new MapClock(TimeProvider.System, TimeProvider.System);
         var journal = new SnapshotJournal(disk, _path, clock, key == "none" ? null : new Keyring(key == "another" ? Former : Next));
-        MapChanges changes = [];
+        JournalChanges changes = [];
         changes.Merge(new MapEntry("key", new Stamp(1, 1), [1]), MapOffer.Shared);
         journal.Create(epoch: 0);
         journal.Append(changes, epoch: 0);
