@@ -2,6 +2,8 @@ using System.Runtime.Versioning;
 using System.Text;
 using System.Text.RegularExpressions;
 using System.Xml.Linq;
+using Gossip.AspNetCore.Circuits;
+using Gossip.AspNetCore.Tests.Forwarding;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.DataProtection.KeyManagement;
@@ -12,7 +14,8 @@ using Microsoft.Extensions.Logging;
 
 namespace Gossip.AspNetCore.Tests.Keys;
 
-/// <summary>Where the keys and sessions of an application can be read: the table "Data at rest" of the manual, the log and the dashboard.</summary>
+/// <summary>Where the keys and sessions of an application can be read: in files, in the log and on the dashboard.</summary>
+[Category("Medium")]
 [FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
 public sealed class SecretsAtRestTests
 {
@@ -23,6 +26,10 @@ public sealed class SecretsAtRestTests
     private readonly string _root = TemporaryFolder.Create("volume");
 
     private Applications Apps { get; } = new();
+
+    private string Registry => Path.Combine(_root, "registry");
+
+    private string KeyFolder => Path.Combine(_root, "keys");
 
     [TearDown]
     public async Task StopAsync() => await Apps.DisposeAsync();
@@ -35,13 +42,15 @@ public sealed class SecretsAtRestTests
     {
         WebApplication app = await StartAsync(hasOwnFolder ? [$"Gossip:DistributedCache:Folder={Path.Combine(_root, "sessions")}"] : []);
         string[] secrets = await VisitAsync(app);
+        await Eventually.Async(() => Directory.GetFiles(Registry, "*.sealed").Length > 0);
 
         await app.StopAsync();
 
         FileInfo[] files = new DirectoryInfo(_root).GetFiles("*", SearchOption.AllDirectories);
         FileInfo[] readable = [.. files.Where(file => secrets.Any(File.ReadAllText(file.FullName, Encoding.Latin1).Contains))];
+        IEnumerable<string> kinds = readable.Select(file => $"{file.Directory!.Name}/{file.Extension}").Distinct();
         Assert.That(files.Select(file => file.Extension), Is.SupersetOf([".xml", ".sealed", ".map", ".journal"]));
-        Assert.That(readable.Select(file => $"{file.Directory!.Name}/{file.Extension}").Distinct(), Is.EquivalentTo(unencrypted.Split(' ')));
+        Assert.That(kinds, Is.EquivalentTo(unencrypted.Split(' ')));
         Assert.That(readable.Select(file => file.UnixFileMode), Is.All.EqualTo(OwnerOnly));
         Assert.That(readable.Select(file => file.Directory!.UnixFileMode), Is.All.EqualTo(OwnerOnly | UnixFileMode.UserExecute));
     }
@@ -67,11 +76,28 @@ public sealed class SecretsAtRestTests
         Assert.That(secrets.Where(Apps.Log.Transcript.Contains), Is.Empty);
     }
 
+    [Test]
+    public async Task The_name_of_a_saved_Blazor_page_neither_shows_its_secret_nor_opens_it()
+    {
+        const string Secret = "secret-of-the-circuit";
+        await using Farm farm = Farm.WithBlazor();
+        CircuitStore store = (await farm.StartAsync("one")).Get<CircuitStore>();
+        string name = CircuitStore.NameOf(Secret);
+
+        await store.SetAsync(Secret, "state");
+
+        Assert.That(store.Contains(name));
+        Assert.That(name, Does.Not.Contain(Secret).And.Not.Contain(Convert.ToHexString(Encoding.UTF8.GetBytes(Secret))).IgnoreCase);
+        Assert.That(new[] { await ReadAsync(Secret), await ReadAsync(name) }, Is.EqualTo(["state", null]));
+
+        ValueTask<string?> ReadAsync(string secret) => store.GetOrCreateAsync(secret, _ => ValueTask.FromResult<string?>(null));
+    }
+
     private async Task<WebApplication> StartAsync(params string[] more)
     {
         WebApplication app = Apps.Build(
             builder => builder.AddGossip().Services.AddSession().AddLogging(logging => logging.SetMinimumLevel(LogLevel.Trace)),
-            [.. Apps.Production(), $"Gossip:Registry={Path.Combine(_root, "registry")}", $"Gossip:KeyFolder={Path.Combine(_root, "keys")}", .. more]);
+            [.. Apps.Production(), $"Gossip:Registry={Registry}", $"Gossip:KeyFolder={KeyFolder}", .. more]);
         app.MapGossip("/cluster");
         await app.StartAsync().WaitAsync(Patience.Limit);
         return app;
@@ -85,7 +111,7 @@ public sealed class SecretsAtRestTests
         await app.Get<IDistributedCache>().SetStringAsync(SessionId, Session, expiry);
         app.Get<IDataProtectionProvider>().CreateProtector("login").Protect("ann");
         app.Get<IKeyManager>().CreateNewKey(DateTimeOffset.UtcNow, DateTimeOffset.UtcNow.AddDays(90));
-        string[] keys = [.. Directory.GetFiles(Path.Combine(_root, "keys"), "key-*.xml").Select(MasterKeyOf)];
+        string[] keys = [.. Directory.GetFiles(KeyFolder, "key-*.xml").Select(MasterKeyOf)];
         Assert.That(keys, Has.Length.AtLeast(2));
         return [SessionId, Session, Apps.Key, Convert.ToHexString(Convert.FromBase64String(Apps.Key)), .. keys];
     }

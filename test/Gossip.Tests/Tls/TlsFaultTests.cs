@@ -92,6 +92,27 @@ public sealed class TlsFaultTests : TlsFixture
     }
 
     [Test]
+    public async Task Only_a_valid_certificate_earns_its_address_the_reserved_places([Values] bool isValid)
+    {
+        UnderWine.RequireMutualTls();
+        TlsTransport bob = await StartAsync("bob", isValid ? Authority.Issue("bob") : TestAuthority.SelfSigned("bob"));
+        TlsTransportOptions options = Options("alice");
+        using var metrics = new TlsMetrics("alice");
+        var reports = new TlsReports(Log, metrics, TimeSpan.Zero, options.TimeProvider);
+        var handshaker = new TlsHandshaker(options, new TlsPeerVerifier(options, reports), reports);
+
+        await Assert.ThatAsync(DialAsync, isValid ? Throws.Nothing : Throws.TypeOf<TlsFailureException>());
+
+        Assert.That(handshaker.HasTrusted(IPAddress.Loopback), Is.EqualTo(isValid));
+
+        async Task DialAsync()
+        {
+            TlsPeerConnection connection = await handshaker.DialAsync(AddressOf("bob", bob), TlsPreambleKind.Stream, from: null, Deadline);
+            await connection.Stream.DisposeAsync();
+        }
+    }
+
+    [Test]
     public async Task A_logger_that_throws_loses_only_its_lines()
     {
         TlsTransport bob = await StartAsync(Options("bob") with { LoggerFactory = new ThrowingLog() }), alice = await StartAsync("alice");
@@ -136,6 +157,33 @@ public sealed class TlsFaultTests : TlsFixture
 
         await EventuallyAsync(() => Log.Lines.Count(line => line.Contains("...")) == 2);
         Assert.That(Log.Lines, Has.All.Length.LessThan(600));
+    }
+
+    [Test]
+    public async Task No_text_of_a_peer_begins_a_line_in_the_log([Values("subject", "issuer", "name", "refusal")] string place)
+    {
+        const string Text = "x\r\nforged";
+        var subject = new X500DistinguishedNameBuilder();
+        subject.AddCommonName(place is "subject" or "issuer" ? Text : "raw");
+        using TestKey key = TestKey.Create();
+        X509Certificate2 certificate = place == "issuer" ? key.SelfSign(key.Request(subject.Build())) : Authority.IssueFor(subject.Build());
+        TlsTransport bob = await StartAsync("bob");
+
+        await using (RawTlsPeer raw = await RawTlsPeer.ConnectAsync(bob.LocalEndPoints[0], certificate, Deadline))
+        {
+            TlsPreambleKind kind = place == "refusal" ? TlsPreambleKind.Refusal : TlsPreambleKind.Stream;
+            await TlsPreamble.WriteAsync(raw.Stream, new TlsPreamble(kind, 0, place is "name" or "refusal" ? Text : "raw"), Deadline);
+            await EndOfAsync(raw);
+        }
+
+        await EventuallyAsync(() => Log.Lines.Any(line => line.Contains("forged")));
+        Assert.That(Log.Lines, Has.None.Contains("\r").And.None.Contains("\n"));
+
+        async Task EndOfAsync(RawTlsPeer raw)
+        {
+            Task reading = raw.Stream.CopyToAsync(Stream.Null, Deadline);
+            await reading.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing); // a refusal may end with a reset
+        }
     }
 
     private static X509Certificate2 Malformed(string name, string extension)
