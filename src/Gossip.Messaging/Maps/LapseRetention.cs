@@ -11,7 +11,8 @@ internal sealed class LapseRetention(SharedEntries entries, ReplicatedMapOptions
 {
     /// <summary>
     /// The shortest time, in ticks, for which the tombstone of an expired or evicted entry is kept, so that it can be sent to the peers.
-    /// It is also a tolerance: an entry that ends at most this long before its deadline counts as expired, and not as evicted.
+    /// Only a lack of memory drops one sooner. It is also a tolerance: an entry that ends at most this long before its deadline counts as
+    /// expired, and not as evicted.
     /// </summary>
     public const long MinimumRetention = TimeSpan.TicksPerSecond;
 
