@@ -13,15 +13,18 @@ internal sealed class DowngradeCheck(
 {
     private readonly HashSet<BroadcastSender> _checked = [];
 
+    /// <summary>How long a member must leave broadcast offers unanswered before it is pinged. Long enough for several offers.</summary>
+    private TimeSpan WaitBeforePing => 3 * node.Options.ProbeTimeout;
+
     /// <summary>
-    /// How long a member must leave broadcast offers unanswered before it is pinged, and again after the ping before it counts as not
-    /// supporting them. Long enough for several offers.
+    /// How long the offers must stay unanswered after the ping, before the member counts as not supporting them. By then they are repeated
+    /// only about once in a probe timeout. A few could all be lost on a lossy line, and the member would then lose its backlog.
     /// </summary>
-    private TimeSpan Wait => 3 * node.Options.ProbeTimeout;
+    private TimeSpan WaitAfterPing => 8 * node.Options.ProbeTimeout;
 
     public void Check(BroadcastSender sender, TimeSpan now)
     {
-        if (now - sender.SilentSince > Wait && sender.Member.State == MemberState.Alive && _checked.Add(sender))
+        if (now - sender.SilentSince > WaitBeforePing && sender.Member.State == MemberState.Alive && _checked.Add(sender))
         {
             errands.Start("checking a member that confirms no broadcasts", stopping => CheckAsync(sender, stopping));
         }
@@ -34,7 +37,7 @@ internal sealed class DowngradeCheck(
             TimeSpan? since = sender.SilentSince;
             Member? member = node.Table.Find(sender.Member.ListedAddress);
             bool answers = member is not null && await pinger.AnswersAsync(member, thoroughly: false, cancellationToken);
-            await node.Time.DelayAsync(Wait, cancellationToken);
+            await node.Time.DelayAsync(WaitAfterPing, cancellationToken);
             if (answers && since is not null && sender.SilentSince == since && routing.Own.Concat(routing.Relayed).Contains(sender))
             {
                 lock (outbox.Gate)

@@ -204,14 +204,18 @@ internal sealed class Outbox
 
     /// <summary>
     /// Gossips the broadcasts of a history from position <paramref name="start"/> on, to reach a member that has turned out not to support
-    /// acknowledged delivery by offers.
+    /// acknowledged delivery by offers. It leaves out those beyond the history's usual limit of memory, which would overflow the queue.
     /// </summary>
     public void GossipFrom(BroadcastHistory history, long start)
     {
         history.GossipStart = Math.Min(history.GossipStart, start);
+        long firstOffset = history.OffsetFrom(history.End) - history.PushingBytes - BroadcastHistory.MostBytes;
         for (long position = Math.Max(start, history.Start); position < history.End; position++)
         {
-            Gossip(history[position]);
+            if (history[position].Offset >= firstOffset)
+            {
+                Gossip(history[position]);
+            }
         }
     }
 

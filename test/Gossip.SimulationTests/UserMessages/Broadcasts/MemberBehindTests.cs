@@ -1,6 +1,7 @@
 using Gossip.Simulation;
 using Gossip.Simulation.Network;
 using Gossip.Simulation.Scenarios;
+using Gossip.SimulationTests.Exploration;
 using Gossip.UserMessages.Broadcasts;
 using static Gossip.SimulationTests.UserMessages.MessagingFixture;
 
@@ -99,6 +100,39 @@ public sealed class MemberBehindTests : IDisposable
 
         Assert.That(_cluster.RunUntil(() => _traffic.Count > 100_000 || Outbox.Backpressure.Count > 0, Enough));
         Assert.That(Outbox.Backpressure.Count, Is.Zero);
+    }
+
+    [Test]
+    public void A_member_that_answers_pings_while_a_few_offers_are_lost_keeps_its_backlog()
+    {
+        bool losesAnswers = true;
+        Start(options => options.NodeName != "node-2" ? options : options with
+        {
+            EnableCompression = false,
+            Transport = new TamperedTransport(
+                options.Transport!, (_, packet) => losesAnswers && packet.AsSpan().IndexOf("Lack"u8) >= 0 ? [] : [packet]),
+        });
+        _traffic.Start(callers: 100, rate: 4000);
+
+        _cluster.Advance(TimeSpan.FromSeconds(4.5));
+        losesAnswers = false;
+
+        Assert.That(_traffic.Finish(), Is.Null);
+    }
+
+    [Test]
+    public void The_backlog_of_a_member_that_is_downgraded_unnoticed_overflows_no_queue()
+    {
+        Start(options => options with { ProbeInterval = TimeSpan.Zero });
+        VirtualNode former = Last;
+        former.Crash();
+        _cluster.AddNode(former.Name, Audience.OnlyGossips, former.EndPoint);
+        _traffic.Start(callers: 100, rate: 4000);
+
+        _cluster.Advance(10.Seconds());
+
+        Assert.That(Sender.Cluster.Broadcasts.Count, Is.Positive, "its callers wait for gossip");
+        Assert.That(_log.Lines, Has.None.Contains("Dropped"));
     }
 
     [Test]
