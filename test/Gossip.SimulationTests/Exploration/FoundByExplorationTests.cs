@@ -66,6 +66,14 @@ public sealed class FoundByExplorationTests
         at 20 readdress 0
         """);
 
+    [Test]
+    public void Two_series_of_jobs_that_begin_together_have_different_names() => Run("""
+        seed 17011258, nodes 9, starters 9, seconds 100, local-preset True, compression False
+        at 97.64 for 1.3 jobs 0.91
+        at 97.64 for 3.67 jobs 1.27
+        at 97.84 for 1.08 latency 195
+        """);
+
     private static void Run(string plan)
     {
         ExplorationOutcome outcome = ExplorationRun.Execute(ExplorationPlan.Parse(plan));

@@ -15,6 +15,7 @@ internal sealed class JobSeries
     private readonly Fault _fault;
     private readonly Func<VirtualNode?> _member;
     private readonly Random _random;
+    private readonly string _prefix;
     private readonly List<VirtualNode> _jobs = [];
     private bool _isOver;
 
@@ -29,6 +30,11 @@ internal sealed class JobSeries
         _fault = fault;
         _member = member;
         _random = cluster.Simulator.CreateRandom($"jobs at {fault.At}");
+
+        // Two series can begin together, and no two running nodes may have one name.
+        int earlier = plan.Faults.TakeWhile(other => !ReferenceEquals(other, fault))
+            .Count(other => other.Kind == FaultKind.Jobs && other.At == fault.At);
+        _prefix = earlier == 0 ? $"job-{fault.At}" : $"job{earlier}-{fault.At}";
         cluster.Simulator.Start(RunAsync);
     }
 
@@ -47,7 +53,7 @@ internal sealed class JobSeries
             await _cluster.Simulator.WaitAsync(_random.UntilNext(TimeSpan.FromSeconds(1 / _fault.Amount)));
             if (!_isOver && _jobs.Count < Most)
             {
-                await StartAsync($"job-{_fault.At}-{number}");
+                await StartAsync($"{_prefix}-{number}");
             }
         }
     }
