@@ -1,4 +1,5 @@
 using System.Net;
+using System.Text;
 using System.Text.Json;
 using Gossip.Cli.Output;
 
@@ -125,6 +126,14 @@ public sealed class JsonOutputTests
         _output.Received(Some.Message("grün"u8), "web-1", Some.Time);
 
         Assert.That(Line, Is.EqualTo("""{"event":"message","from":"web-1","address":"10.0.0.1:7946","text":"grün","delivery":"best-effort","time":"2026-03-04T03:06:07.089Z"}""" + "\n"));
+    }
+
+    [Test]
+    public void A_key_command_of_Serf_is_not_shown([Values("install", "use", "remove")] string command)
+    {
+        _output.Received(Some.Message([4, 0x89, .. Encoding.UTF8.GetBytes($"Name _serf_{command}-key Payload secret")]), "b", Some.Time);
+
+        Assert.That(Line, Does.Contain("a key command of Serf, not shown").And.Not.Contain("secret").And.Not.Contain("base64"));
     }
 
     [Test]

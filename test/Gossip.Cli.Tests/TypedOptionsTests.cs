@@ -26,6 +26,7 @@ public sealed class TypedOptionsTests
     [TestCase("unknown option '--length'", "keygen", "--length", "32")]
     [TestCase("'(a key)' is not an address", "members", "127.0.0.1:1", Key)]
     [TestCase("unknown command or argument '(a key)'", "agent", Key)]
+    [TestCase("unknown command or argument '(a key)'", "agent", "--key", "AAECAwQFBgcICQoLDA0ODw==", Key)]
     [TestCase("--key-file '(a key)' cannot be read", "members", "127.0.0.1:1", "--key-file", Key)]
     [TestCase("--key has a key where the name of its place belongs", "agent", "--key", $"env:{Key}")]
     [TestCase("GOSSIP_TEST_NO_SUCH_VARIABLE, which is not set", "members", "127.0.0.1:1", "--key", "env:GOSSIP_TEST_NO_SUCH_VARIABLE")]

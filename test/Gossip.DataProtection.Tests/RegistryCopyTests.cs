@@ -1,8 +1,10 @@
 using System.Security.Cryptography;
 using System.Text.RegularExpressions;
 using Gossip.Security;
+using Microsoft.AspNetCore.DataProtection;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Options;
 
 namespace Gossip.DataProtection.Tests;
 
@@ -49,6 +51,44 @@ internal sealed partial class RegistryCopyTests : InstanceTest
         await EndAllAsync(successor, old);
 
         Assert.That((await StartWithKeysAsync("c", next)).Read(secret), Is.EqualTo("secret"));
+    }
+
+    [TestCase("shop", true)]
+    [TestCase("blog", false)]
+    [TestCase(null, false)]
+    public async Task Only_an_application_with_the_same_name_gets_the_keys_of_the_copy(string? name, bool getsKeys)
+    {
+        IHost shop = await StartAsync("a", protection => WithRegistry(protection.SetApplicationName("shop")));
+        Guid key = shop.MakeKey();
+        await EndAllAsync(shop);
+
+        IHost next = await StartAsync("b", protection => WithRegistry(name is null ? protection : protection.SetApplicationName(name)));
+
+        Assert.That(next.Keys().Contains(key), Is.EqualTo(getsKeys));
+    }
+
+    [Test]
+    public async Task A_key_that_has_been_the_primary_one_opens_no_later_copy([Values(0, 1, 2)] int opener)
+    {
+        byte[][] keys = [Keyring.GenerateKey(), Keyring.GenerateKey(), Keyring.GenerateKey()];
+        IHost host = await StartWithKeysAsync("a", keys[0]);
+        Keyring keyring = host.Services.GetRequiredService<IOptions<GossipOptions>>().Value.Keyring!;
+        Guid latest = host.MakeKey();
+        await Eventually.Async(() => CopiesLogged() > 0);
+        foreach (byte[] key in keys[1..])
+        {
+            int before = CopiesLogged();
+            keyring.Add(key);
+            keyring.Use(key);
+            latest = host.MakeKey();
+            await Eventually.Async(() => CopiesLogged() > before);
+        }
+
+        await EndAllAsync(host);
+
+        Assert.That((await StartWithKeysAsync("b", keys[opener])).Keys().Contains(latest), Is.EqualTo(opener == 2));
+
+        int CopiesLogged() => Hosts.Log.Lines.Count(LoggedId.IsMatch);
     }
 
     /// <summary>The steps of docs/operations/recovery.md.</summary>

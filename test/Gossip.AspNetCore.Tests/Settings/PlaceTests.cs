@@ -44,6 +44,39 @@ public sealed class PlaceTests
     }
 
     [Test]
+    public async Task The_registry_of_Development_shows_no_part_of_the_key()
+    {
+        await using var apps = new Applications();
+        string registry = TemporaryFolder.Create("registry");
+        string[] settings = Development(TemporaryFolder.Create("home"), TemporaryFolder.Create("content"));
+        WebApplication app = await apps.StartAsync([.. settings, $"Gossip:Registry={registry}"]);
+        await Eventually.Async(() => Directory.GetFiles(registry, "gossip-*.json").Length > 0);
+
+        string names = string.Join(' ', Directory.GetFiles(registry).Select(Path.GetFileName));
+
+        IEnumerable<string> parts = app.Options().Keyring!.GetPrimaryKey().Chunk(4).Select(part => Convert.ToHexStringLower(part));
+        Assert.That(parts.Where(names.Contains), Is.Empty);
+    }
+
+    [Test]
+    public async Task Each_environment_has_its_own_default_key_folder()
+    {
+        await using var apps = new Applications();
+        string[] place = Development(TemporaryFolder.Create("home"), TemporaryFolder.Create("content"));
+        string[] environments = ["Production", "Staging", "Testing", "Development", "PRODUCTION"];
+
+        string[] folders =
+        [
+            .. from environment in environments
+               let app = apps.Build(builder => builder.AddGossip(), [.. apps.Production(), .. place, $"environment={environment}"])
+               select app.Get<LocalFolder>().FullName,
+        ];
+
+        Assert.That(folders[..^1], Is.Unique);
+        Assert.That(folders[^1], Is.EqualTo(folders[0]));
+    }
+
+    [Test]
     public async Task Instances_that_start_together_get_one_key_that_only_the_user_reads()
     {
         await using var apps = new Applications();

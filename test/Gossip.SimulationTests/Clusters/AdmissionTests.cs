@@ -251,13 +251,17 @@ public sealed class AdmissionTests
 
     [Test]
     public void No_table_makes_a_node_list_or_contact_an_address_outside_its_networks(
-        [Values(MemberState.Alive, MemberState.Suspect)] MemberState state, [Values] bool hasFailedBefore, [Values] bool isOutside)
+        [Values(MemberState.Alive, MemberState.Suspect)] MemberState state,
+        [Values] bool hasFailedBefore,
+        [Values] bool hasFilter,
+        [Values] bool isOutside)
     {
         using var cluster = new VirtualCluster(seed: 1, GossipOptions.Lan() with { HealInterval = TimeSpan.Zero });
         RecordingTransport sent = null!;
         VirtualNode guarded = cluster.AddNode(configure: options => options with
         {
             AllowedNetworks = Networks("10.0.0.0/24"),
+            MemberFilter = hasFilter ? new Filter(_ => true) : null,
             Transport = sent = new RecordingTransport(options.Transport!),
         });
         if (hasFailedBefore)

@@ -33,6 +33,22 @@ public sealed class InstancesTests
             [DirectVerdict.Accepted, DirectVerdict.Accepted, DirectVerdict.Repeated, DirectVerdict.Repeated]));
     }
 
+    [TestCase(Delivery.BestEffort)]
+    [TestCase(Delivery.Reliable)]
+    public void No_earlier_message_is_accepted_again_while_the_window_grows_and_moves(Delivery delivery)
+    {
+        List<DirectHeader> accepted = [];
+        while (accepted.Count < 20_000)
+        {
+            accepted.Add(_sender.NextTo(_receiver.Own, delivery, 1));
+            Assert.That(_receiver.Accept(accepted[^1], Source), Is.EqualTo(DirectVerdict.Accepted));
+            if (int.IsPow2(accepted.Count) || int.IsPow2(accepted.Count - 1))
+            {
+                Assert.That(accepted.Count(header => _receiver.Accept(header, Source) != DirectVerdict.Repeated), Is.Zero);
+            }
+        }
+    }
+
     [Test]
     public void A_message_in_flight_is_accepted_however_many_overtake_it([Values(8191, 8192, 50_000)] int overtaking)
     {

@@ -130,12 +130,12 @@ public sealed class TlsRevocationTests : TlsFixture
     }
 
     [Test]
-    public async Task A_stranger_cannot_make_a_node_download_its_issuer([Values] bool strangerDials)
+    public async Task A_stranger_cannot_make_a_node_download_its_issuer([Values] bool strangerDials, [Values] X509RevocationMode mode)
     {
         using var server = new ListServer { Answer = [] };
         using var strangers = new TestAuthority("Strangers");
         var issuerAt = new X509AuthorityInformationAccessExtension(ocspUris: null, caIssuersUris: [server.Address]);
-        TlsTransport alice = await StartAsync("alice");
+        TlsTransport alice = await StartAsync(Asking("alice") with { RevocationMode = mode });
         TlsTransport stranger = await StartAsync("stranger", strangers.IssueWith("stranger", issuerAt));
 
         string refusal = strangerDials
