@@ -43,6 +43,21 @@ public sealed class AgentTlsTests
         Assert.That(failure, Does.Contain("its certificate is not for the node 'b', but for 'c'"));
     }
 
+    [TestCase("127.0.0.0/8", true)]
+    [TestCase("192.0.2.0/24", false)]
+    [Category("Medium")]
+    public async Task A_certificate_admits_an_agent_only_from_the_allowed_networks(string network, bool isAdmitted)
+    {
+        UnderWine.RequireMutualTls();
+        using TestAuthority authority = CreateAuthority("ca");
+        await using CommandRun first = Start("a", [.. Tls(authority, "a"), "--allow", network]);
+        await using CommandRun second = await JoinAsync("b", first, Tls(authority, "b"));
+
+        int failures = (await EventAsync(second, "join-result")).GetProperty("failures").GetArrayLength();
+
+        Assert.That(failures, Is.EqualTo(isAdmitted ? 0 : 1));
+    }
+
     [TestCase("members")]
     [TestCase("keys", "rotate")]
     public async Task A_command_without_TLS_names_TLS_as_a_cause_and_the_agent_as_the_fix(params string[] command)

@@ -80,6 +80,20 @@ internal sealed class AdmissionTests
     }
 
     [Test]
+    public async Task Each_kind_of_answer_needs_the_right_code_and_the_same_machine(
+        [Values("text/html", "application/json", "text/event-stream")] string accept)
+    {
+        await using Site site = await Site.StartAsync(new MadeUpNode(3), "Production");
+        string code = await site.FindCodeAsync();
+
+        Assert.That(await StatusAsync(Site.OwnAddress, "?code=wrong"), Is.EqualTo(403));
+        Assert.That(await StatusAsync("10.0.0.6", code), Is.EqualTo(403));
+        Assert.That(await StatusAsync(Site.OwnAddress, code), Is.EqualTo(200));
+
+        async Task<int> StatusAsync(string from, string query) => (await site.SendAsync(from, query, "Accept", accept)).StatusCode;
+    }
+
+    [Test]
     public async Task No_cache_or_other_site_gets_an_answer_or_its_address(
         [Values("text/html", "application/json")] string accept, [Values("Development", "Production")] string environment)
     {

@@ -14,6 +14,9 @@ namespace Gossip.Dashboard.Tests;
 /// <summary>An application with the page of a cluster.</summary>
 internal sealed class Site(WebApplication app, RecordedLog log) : IAsyncDisposable
 {
+    /// <summary>The address at which direct requests arrive.</summary>
+    public const string OwnAddress = "10.0.0.5";
+
     public WebApplication App => app;
 
     public RecordedLog Log => log;
@@ -85,6 +88,7 @@ internal sealed class Site(WebApplication app, RecordedLog log) : IAsyncDisposab
             context.Request.QueryString = new(query);
             context.Request.Headers[header] = value;
             context.Connection.RemoteIpAddress = from is null ? null : IPAddress.Parse(from);
+            context.Connection.LocalIpAddress = IPAddress.Parse(OwnAddress);
         });
         return answer.Response;
     }

@@ -54,6 +54,14 @@ public sealed class KeyReferenceTests
         AssertRefused(tooShort, "Keys:0 refers to Secret, which holds no key. The key is 8 bytes long", ("Gossip:Keys:0", "config:Secret"), ("Secret", tooShort));
     }
 
+    [Test]
+    public void A_valid_key_beside_a_damaged_one_is_not_repeated([Values("\n", "\r\n", ",", " ")] string between, [Values] bool isFirst)
+    {
+        string keys = isFirst ? $"{Text}{between}damaged!" : $"damaged!{between}{Text}";
+
+        AssertRefused(Text[..20], "Keys:0 refers to Secret", ("Gossip:Keys:0", "config:Secret"), ("Secret", keys));
+    }
+
     [TestCase("env:GOSSIP_TEST_NO_SUCH_VARIABLE", "refers to the environment variable")]
     [TestCase("config:No:Such:Key", "refers to No:Such:Key in the configuration")]
     [TestCase("file:/no/such/file", "refers to a file that cannot be read")]

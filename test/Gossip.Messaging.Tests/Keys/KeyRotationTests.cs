@@ -250,16 +250,18 @@ public sealed class KeyRotationTests
     }
 
     [Test]
-    public void A_member_cannot_take_over_a_change_by_hand()
+    public void A_member_cannot_take_over_a_change_by_hand([Values(0, 1, 2)] int furtherKeys)
     {
         using var messengers = Encrypted(2);
         Keyring honest = messengers[0].Cluster.Context.Options.Keyring!;
+        byte[][] further = [.. Enumerable.Range(0, furtherKeys).Select(_ => Keyring.GenerateKey())];
+        Array.ForEach(further, key => honest.Add(key));
         honest.Add(NewKey);
         honest.Use(NewKey);
 
         messengers.Cluster.Run(() => messengers[1].RotateKeyAsync(Keyring.GenerateKey()));
 
-        Assert.That(honest.GetKeys(), Is.EqualTo(new[] { NewKey, new byte[32] }));
+        Assert.That(honest.GetKeys(), Is.EqualTo((byte[][])[NewKey, new byte[32], .. further]));
     }
 
     [Test]

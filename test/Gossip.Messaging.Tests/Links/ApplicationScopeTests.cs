@@ -99,6 +99,23 @@ public sealed class ApplicationScopeTests
         Assert.That(answered, Is.EquivalentTo(["node-1", "node-2"]));
     }
 
+    [TestCase("shop", true)]
+    [TestCase("SHOP", true)]
+    [TestCase("shop-admin", false)]
+    [TestCase("my-shop", false)]
+    [TestCase("sho", false)]
+    [TestCase("", false)]
+    public void Only_the_whole_name_in_any_case_is_the_same_application(string name, bool isSame)
+    {
+        using var messengers = new MessengerFixture(1, messengers: new MessengerOptions { Application = "shop" });
+        messengers.Start(messengers.Cluster.Nodes[0], new MessengerOptions { Application = name });
+        messengers.Link();
+        messengers.Advance(5);
+
+        IEnumerable<int> linked = messengers.Messengers.Select(messenger => messenger.GetLinkedMembers(MessageScope.Application).Count);
+        Assert.That(linked, Is.All.EqualTo(isSame ? 1 : 0));
+    }
+
     [Test]
     public void A_peer_of_a_version_that_names_nothing_belongs_to_every_application()
     {

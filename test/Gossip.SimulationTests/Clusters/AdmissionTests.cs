@@ -1,4 +1,5 @@
 using System.Net;
+using Gossip.Security;
 using Gossip.Simulation;
 using Gossip.Simulation.Network;
 using static Gossip.SimulationTests.UserMessages.MessagingFixture;
@@ -230,6 +231,19 @@ public sealed class AdmissionTests
 
         Assert.That(guarded.Cluster.AliveCount, Is.EqualTo(heard ? 2 : 1));
         Assert.That(drops["forbidden_network"], heard ? Is.Zero : Is.EqualTo(5), "a join that tries four times and one packet");
+    }
+
+    [Test]
+    public void The_key_opens_nothing_to_an_address_outside_the_allowed_networks([Values] bool isOutside)
+    {
+        using var cluster = new VirtualCluster(seed: 1, GossipOptions.Lan() with { Keyring = new Keyring(new byte[32]) });
+        VirtualNode guarded = cluster.AddNode(configure: options => options with { AllowedNetworks = Networks("10.0.0.0/24") });
+        VirtualNode other = cluster.AddNode(endPoint: IPEndPoint.Parse(isOutside ? "10.7.0.1:7946" : "10.0.0.99:7946"));
+
+        Task ping = cluster.Run(() => Task.WhenAny(other.Cluster.PingAsync(new NodeAddress("", guarded.EndPoint))));
+        cluster.Run(() => Task.WhenAny(other.JoinAsync(guarded)));
+
+        Assert.That(new[] { ping.IsCompletedSuccessfully, other.StateOf(guarded) is not null }, Is.All.EqualTo(!isOutside));
     }
 
     [Test]
