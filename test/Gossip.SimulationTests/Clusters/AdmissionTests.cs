@@ -1,4 +1,5 @@
 using System.Net;
+using Gossip.Security;
 using Gossip.Simulation;
 using Gossip.Simulation.Network;
 using static Gossip.SimulationTests.UserMessages.MessagingFixture;
@@ -233,6 +234,19 @@ public sealed class AdmissionTests
     }
 
     [Test]
+    public void The_key_opens_nothing_to_an_address_outside_the_allowed_networks([Values] bool isOutside)
+    {
+        using var cluster = new VirtualCluster(seed: 1, GossipOptions.Lan() with { Keyring = new Keyring(new byte[32]) });
+        VirtualNode guarded = cluster.AddNode(configure: options => options with { AllowedNetworks = Networks("10.0.0.0/24") });
+        VirtualNode other = cluster.AddNode(endPoint: IPEndPoint.Parse(isOutside ? "10.7.0.1:7946" : "10.0.0.99:7946"));
+
+        Task ping = cluster.Run(() => Task.WhenAny(other.Cluster.PingAsync(new NodeAddress("", guarded.EndPoint))));
+        cluster.Run(() => Task.WhenAny(other.JoinAsync(guarded)));
+
+        Assert.That(new[] { ping.IsCompletedSuccessfully, other.StateOf(guarded) is not null }, Is.All.EqualTo(!isOutside));
+    }
+
+    [Test]
     public void A_member_outside_the_allowed_networks_is_ignored_even_in_gossip()
     {
         using var cluster = new VirtualCluster(seed: 1);
@@ -251,13 +265,17 @@ public sealed class AdmissionTests
 
     [Test]
     public void No_table_makes_a_node_list_or_contact_an_address_outside_its_networks(
-        [Values(MemberState.Alive, MemberState.Suspect)] MemberState state, [Values] bool hasFailedBefore, [Values] bool isOutside)
+        [Values(MemberState.Alive, MemberState.Suspect)] MemberState state,
+        [Values] bool hasFailedBefore,
+        [Values] bool hasFilter,
+        [Values] bool isOutside)
     {
         using var cluster = new VirtualCluster(seed: 1, GossipOptions.Lan() with { HealInterval = TimeSpan.Zero });
         RecordingTransport sent = null!;
         VirtualNode guarded = cluster.AddNode(configure: options => options with
         {
             AllowedNetworks = Networks("10.0.0.0/24"),
+            MemberFilter = hasFilter ? new Filter(_ => true) : null,
             Transport = sent = new RecordingTransport(options.Transport!),
         });
         if (hasFailedBefore)
