@@ -11,7 +11,7 @@ public sealed class FetchBackoffTests
     [TestCase("Failed", ExpectedResult = 1)]
     [TestCase("Failed Nothing Failed", ExpectedResult = 4)]
     [TestCase("Failed Failed Failed Failed Failed Failed", ExpectedResult = 8)]
-    [TestCase("Failed Failed Failed Batch", ExpectedResult = 0)]
+    [TestCase("Failed Failed Failed UpdateBatch", ExpectedResult = 0)]
     [TestCase("Failed Failed Failed Updates Nothing", ExpectedResult = 1)]
     public double The_wait_doubles_up_to_eight_steps_until_a_fetch_succeeds(string results)
     {
